@@ -15,17 +15,17 @@ from ansible_collections.k8n.cluster.plugins.module_utils._child import (
 )
 
 
-def test_the_result_comes_back():
+def test_result_is_returned():
     assert Child(lambda: {"a": [1, "ü", None]}).result(5) == {"a": [1, "ü", None]}
 
 
-def test_a_result_larger_than_a_pipe():
+def test_result_larger_than_the_pipe_buffer_is_returned():
     assert Child(lambda: "x" * 300_000).result(5) == "x" * 300_000
 
 
-def test_two_run_at_the_same_time(tmp_path):
+def test_two_children_run_concurrently(tmp_path):
     def meet(own, other):
-        """Return once the other one runs, too."""
+        """Return as soon as the other child is running too."""
         (tmp_path / own).touch()
         while not (tmp_path / other).exists():
             time.sleep(0.01)
@@ -36,7 +36,7 @@ def test_two_run_at_the_same_time(tmp_path):
     assert [child.result(60) for child in children] == ["a", "b"]
 
 
-def test_a_call_that_hangs_is_ended_in_time():
+def test_hanging_call_is_killed_in_time():
     child = Child(lambda: time.sleep(60))
     started = time.monotonic()
 
@@ -48,7 +48,7 @@ def test_a_call_that_hangs_is_ended_in_time():
         os.kill(child._pid, 0)
 
 
-def test_the_time_counts_from_the_start():
+def test_timeout_counts_from_the_start_of_the_child():
     child = Child(lambda: time.sleep(60))
     child._started -= 50
     started = time.monotonic()
@@ -60,7 +60,7 @@ def test_the_time_counts_from_the_start():
 
 
 @pytest.mark.parametrize("call", [lambda: 1 / 0, lambda: os._exit(3), object])
-def test_a_call_without_a_result(call, capfd):
+def test_call_without_a_result_raises_child_error(call, capfd):
     with pytest.raises(ChildError, match="the child process exited without a result"):
         Child(call).result(5)
 

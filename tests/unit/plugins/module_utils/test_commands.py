@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real commands and files, with results such as Ansible's modules return."""
+"""Run real commands and stat real files, and check that the results match those of Ansible's modules."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def command(*argv: str, timeout: float = 10) -> dict:
     return run({"kind": "command", "argv": list(argv)}, timeout)
 
 
-def test_a_command_that_ends() -> None:
+def test_finished_command_returns_its_status_and_output() -> None:
     argv = [
         sys.executable,
         "-c",
@@ -31,7 +31,7 @@ def test_a_command_that_ends() -> None:
     }
 
 
-def test_a_command_that_does_not_end() -> None:
+def test_hanging_command_times_out_with_status_124() -> None:
     result = command("sleep", "5", timeout=0.2)
     assert (result["rc"], result["stderr"]) == (
         124,
@@ -39,7 +39,7 @@ def test_a_command_that_does_not_end() -> None:
     )
 
 
-def test_a_command_that_is_not_there() -> None:
+def test_missing_command_returns_status_2() -> None:
     result = command("/nowhere/at-all")
     assert (result["rc"], result["stderr"]) == (
         2,

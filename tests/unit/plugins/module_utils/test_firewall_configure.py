@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decisions of host_firewall, with mocked commands. Molecule and tests/vm run the real ones."""
+"""Test the decisions of host_firewall with mock commands. Molecule and tests/vm run the real ones."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ FIREWALLD_ON = {"systemctl is-active firewalld": (0, "")}
 
 
 class MockCommands(list):
-    """Records commands, and answers by prefix."""
+    """A command runner that records each command, and picks its result by command prefix."""
 
     def __init__(self, answers):
         super().__init__()
@@ -63,7 +63,7 @@ def configured(root, name, answers, check_mode=False, **options):
     return configure({**OPTIONS, "name": name, **options}, run, check_mode, root), run
 
 
-def test_ssh_ports(root):
+def test_ssh_ports_come_from_sshd_socket_option_and_connection(root):
     run = MockCommands(
         {
             "sshd": (0, "port 22\nlistenaddress [fd00::1]:23\nlistenaddress 0.0.0.0:24\n"),
@@ -112,13 +112,13 @@ def test_a_failed_reload_is_repeated(root):
     assert not configured(root, "firewalld", FIREWALLD_ON)[0]["changed"]
 
 
-def test_rules_without_enabling(root):
+def test_rules_can_be_added_without_enabling_the_firewall(root):
     result, run = configured(root, "ufw", {}, enable=False)
     assert (result["changed"], result["enabled"], result["unconfirmed"]) == (True, False, False)
     assert run[-1].startswith("ufw allow")
 
 
-def test_a_pod_subnet_stays_in_the_zone_that_it_has(root):
+def test_pod_subnet_stays_in_its_existing_zone(root):
     zones = root / "etc/firewalld/zones"
     zones.mkdir(parents=True)
     (zones / "trusted.xml").write_text(
@@ -133,7 +133,7 @@ def test_a_pod_subnet_stays_in_the_zone_that_it_has(root):
     assert "10.5.0.0" not in (zones / "k8n-pods.xml").read_text()
 
 
-def test_refusals(root):
+def test_conflicting_firewall_old_firewalld_or_unknown_ssh_port_is_refused(root):
     with pytest.raises(FirewallError, match="ufw is active"):
         configured(root, "firewalld", UFW_ON)
     (root / "usr/lib/firewalld/policies").rmdir()
@@ -147,6 +147,6 @@ def test_refusals(root):
 @pytest.mark.parametrize(
     ("previous", "error"), [(CONNECTION, "reused"), ("other", "was disabled again")]
 )
-def test_no_confirmation(root, previous, error):
+def test_confirmation_fails_on_a_reused_connection_or_after_a_rollback(root, previous, error):
     with pytest.raises(FirewallError, match=error):
         confirm("ufw", previous, MockCommands({}), False, root)

@@ -33,7 +33,7 @@ HOSTS = """\
 """
 FOUND = Lookup(["10.10.1.2"], "node1.example.org", 0.0004, answered=True)
 UNKNOWN = Lookup([], None, 0.021, answered=True)
-# As measured in the lab with one name server that drops every question.
+# Measured with one name server that drops every query.
 SILENT = Lookup([], None, 10.0088, answered=False)
 
 
@@ -50,7 +50,7 @@ SILENT = Lookup([], None, 10.0088, answered=False)
         ("localhost", True),
     ],
 )
-def test_in_hosts(name, known):
+def test_name_is_looked_up_in_the_hosts_file(name, known):
     assert in_hosts(HOSTS, name) is known
 
 
@@ -63,14 +63,14 @@ def test_in_hosts(name, known):
         ("# only\n", None),
     ],
 )
-def test_static_name(text, name):
+def test_static_name_skips_comments_and_blank_lines(text, name):
     assert static_name(text) == name
 
 
 @pytest.mark.parametrize(
     "name", ["a", "node1", "node10-1-2", "n.example.org", "10.10.1.2", "a" * 63, "xn--bcher-kva"]
 )
-def test_valid_names(name):
+def test_valid_names_are_accepted(name):
     assert name_fault(name) is None
 
 
@@ -92,7 +92,7 @@ RULE = "must consist of lower-case letters, digits and '-' and begin and end wit
         ("a" * 64, "it has 64 characters, but the maximum is 63"),
     ],
 )
-def test_invalid_names(name, fault):
+def test_invalid_names_are_rejected_with_a_reason(name, fault):
     assert name_fault(name) == fault
 
 
@@ -107,12 +107,12 @@ def test_invalid_names(name, fault):
         ("a" * 70, "a" * 63),
     ],
 )
-def test_the_suggestion_is_valid(name, form):
+def test_suggested_name_is_valid(name, form):
     assert valid_form(name) == form
     assert name_fault(form) is None
 
 
-def test_read_names(tmp_path):
+def test_read_names_tolerates_a_missing_or_binary_hostname_file(tmp_path):
     (tmp_path / "hostname").write_bytes(b"stat\xffic\n")
 
     assert read_names(tmp_path / "hostname").static == "stat\ufffdic"
@@ -120,7 +120,7 @@ def test_read_names(tmp_path):
     assert read_names(tmp_path / "none").kernel
 
 
-def test_all_is_well():
+def test_matching_hostname_has_no_problems():
     values, problems = judge("node1", Names("node1", "node1"), FOUND, hosts=True)
 
     assert problems == []
@@ -152,7 +152,7 @@ def test_all_is_well():
         ),
     ],
 )
-def test_another_name(names, called):
+def test_hostname_that_differs_from_the_inventory_blocks(names, called):
     values, problems = judge("node1", names, FOUND, hosts=True)
 
     assert values["matches"] is False
@@ -179,7 +179,7 @@ def test_another_name(names, called):
         (SILENT, "none", "no name server answered in 10.0 s"),
     ],
 )
-def test_not_in_the_hosts_file(lookup, by, answer):
+def test_name_missing_from_the_hosts_file_warns(lookup, by, answer):
     values, problems = judge("node1", Names("node1", "node1"), lookup, hosts=False)
 
     assert values["resolved_by"] == by
@@ -201,7 +201,7 @@ def test_not_in_the_hosts_file(lookup, by, answer):
 @pytest.mark.parametrize(
     "canonical", ["localhost", "old.example.org", "node10", "x\x1b[2J.example.org"]
 )
-def test_a_full_name_of_another_host(canonical):
+def test_fqdn_of_another_host_warns(canonical):
     _values, problems = judge(
         "node1", Names("node1", "node1"), FOUND._replace(canonical=canonical), hosts=True
     )
@@ -223,7 +223,7 @@ def test_a_full_name_of_another_host(canonical):
 
 
 @pytest.mark.parametrize("canonical", [None, "node1", "NODE1.example.org"])
-def test_a_full_name_of_its_own(canonical):
+def test_matching_fqdn_is_accepted(canonical):
     found = FOUND._replace(canonical=canonical)
     assert (
         judge(
@@ -233,7 +233,7 @@ def test_a_full_name_of_its_own(canonical):
     )
 
 
-def test_an_invalid_name_in_the_inventory():
+def test_invalid_inventory_name_blocks():
     values, problems = judge("Node_1", Names("Node_1", "Node_1"), UNKNOWN, hosts=True)
 
     assert values["valid"] is False
@@ -247,14 +247,14 @@ def test_an_invalid_name_in_the_inventory():
     ]
 
 
-def test_an_invalid_present_name_is_fixed_by_renaming():
+def test_invalid_current_hostname_is_only_a_mismatch():
     values, problems = judge("node1", Names("Old_Name", "Old_Name"), FOUND, hosts=True)
 
     assert values["valid"] is False
     assert [problem["id"] for problem in problems] == ["hostname_mismatch"]
 
 
-def test_every_problem_at_once():
+def test_all_problems_are_reported_together():
     _values, problems = judge("Node_1", Names("old", "old"), SILENT, hosts=False)
 
     assert [problem["id"] for problem in problems] == [
@@ -264,7 +264,7 @@ def test_every_problem_at_once():
     ]
 
 
-def test_a_real_lookup_of_a_name_in_the_hosts_file():
+def test_real_lookup_resolves_localhost():
     lookup = PendingLookup("localhost").result(10)
 
     assert set(lookup.addresses) & {"127.0.0.1", "::1"}
@@ -273,14 +273,14 @@ def test_a_real_lookup_of_a_name_in_the_hosts_file():
 
 
 @pytest.mark.parametrize("name", ["nöde", "x" * 300])
-def test_a_name_that_cannot_be_looked_up(name):
+def test_unresolvable_name_has_no_addresses(name):
     lookup = PendingLookup(name).result(10)
 
     assert lookup.addresses == []
     assert lookup.canonical is None
 
 
-def test_the_whole_check_of_this_machine():
+def test_full_check_runs_on_this_machine():
     measured = HostnameCheck("localhost", timeout=10).measured()
 
     assert measured["hosts"] is True
@@ -288,7 +288,7 @@ def test_the_whole_check_of_this_machine():
     assert measured["lookup"]["answered"] is True
 
 
-def test_a_host_that_keeps_its_name_is_judged_by_that():
+def test_host_that_is_not_renamed_is_checked_by_its_current_name():
     names = Names("old-server", "old-server")
 
     values, problems = judge(
@@ -303,7 +303,7 @@ def test_a_host_that_keeps_its_name_is_judged_by_that():
     assert [problem["id"] for problem in problems] == ["hostname_not_in_hosts"]
     assert "The name 'old-server' is not in /etc/hosts" in problems[0]["message"]
 
-    # The node of Kubernetes is called as in the inventory all the same.
+    # The Kubernetes node still gets the inventory name, so that name must be valid.
     _values, problems = judge("Node_1", names, SILENT, True, renamed=False)
     assert [problem["id"] for problem in problems] == ["hostname_invalid"]
 
@@ -311,7 +311,7 @@ def test_a_host_that_keeps_its_name_is_judged_by_that():
 @pytest.mark.parametrize(
     ("renamed", "own"), [(None, "no-such-name"), (True, "no-such-name"), (False, None)]
 )
-def test_which_name_is_looked_up(renamed, own, monkeypatch):
+def test_dns_lookup_uses_the_current_name_only_if_it_is_kept(renamed, own, monkeypatch):
     asked: list[str] = []
     monkeypatch.setattr(_hostname, "PendingLookup", asked.append)
 
@@ -321,7 +321,7 @@ def test_which_name_is_looked_up(renamed, own, monkeypatch):
 
 
 @pytest.mark.parametrize(("renamed", "found"), [(None, False), (True, False), (False, True)])
-def test_which_name_is_looked_for_in_the_hosts_file(renamed, found, monkeypatch):
+def test_hosts_file_lookup_uses_the_current_name_only_if_it_is_kept(renamed, found, monkeypatch):
     names = Names("old-server", "old-server")
     monkeypatch.setattr(_hostname, "read_names", lambda: names)
     monkeypatch.setattr(_hostname, "_read", lambda path: "127.0.1.1 old-server\n")

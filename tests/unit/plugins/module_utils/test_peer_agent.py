@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The agent as a process of its own on this machine, spoken to as the control node does."""
+"""Run the peer agent as a local process, and send it commands as the control node does."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils import _peer_agent
 
 NONCE = "ab" * _peer_agent.NONCE_BYTES
 A, B = "127.0.7.1", "127.0.7.2"
-# Starts an agent that throws nobody out for silence, however long a busy machine holds up the test.
+# Python options for an agent that never drops idle connections, even if a busy machine delays the test.
 PATIENT = (
     "-c",
     "import sys; agent = {'__name__': 'patient'}; exec(open(sys.argv[1]).read(), agent); "
@@ -33,7 +33,7 @@ PATIENT = (
 
 
 class Process:
-    """An agent, and how to ask it."""
+    """An agent process, with methods to send it commands."""
 
     def __init__(self, idle=30, through=()):
         self.process: Any = subprocess.Popen(
@@ -59,7 +59,7 @@ class Process:
 
 @pytest.fixture
 def agent():
-    """Starts agents, and ends them by the end of their input."""
+    """Return a function that starts agents. Closing their stdin stops them after the test."""
     started = []
 
     def start(**options):
@@ -77,7 +77,7 @@ def agent():
 
 @pytest.fixture
 def taken():
-    """Takes a port of an address, as a service does; the socket is given back."""
+    """Return a function that occupies a port on an address, as a service would, and returns the socket."""
     with contextlib.ExitStack() as stack:
 
         def take(address, kind=socket.SOCK_STREAM):
@@ -91,13 +91,13 @@ def taken():
 
 
 def free(address=A):
-    """A port that nobody has just now."""
+    """Return a port that is currently free."""
     with socket.socket() as probe:
         probe.bind((address, 0))
         return probe.getsockname()[1]
 
 
-def test_the_greeting_has_the_token_and_tells_of_the_host(agent):
+def test_greeting_echoes_the_token_and_describes_the_host(agent):
     greeting = agent().greeting
 
     assert greeting["hello"] is True
@@ -105,14 +105,14 @@ def test_the_greeting_has_the_token_and_tells_of_the_host(agent):
     assert set(greeting) == {"hello", "address", "firewall", "root"}
 
 
-def test_the_time(agent):
+def test_agent_reports_its_time(agent):
     before = time.time()
     answer = agent().ask({"do": "time"})
 
     assert before <= answer["time"] <= time.time()
 
 
-def test_ports_that_are_open(agent):
+def test_listening_ports_are_open(agent):
     number = free()
     assert agent().listen(A, ["tcp", number], ["udp", number])["ports"] == ["listening"] * 2
 
@@ -123,7 +123,7 @@ def test_ports_that_are_open(agent):
     assert all(0 < seconds < 10 for seconds in answer["rtt"])
 
 
-def test_ports_that_nobody_has(agent):
+def test_closed_ports_are_refused(agent):
     number = free()
 
     answer = agent().probe(A, ["tcp", number, True], ["udp", number, True], samples=3)
@@ -131,7 +131,7 @@ def test_ports_that_nobody_has(agent):
     assert answer == {"ports": ["refused", "refused"], "rtt": []}
 
 
-def test_a_port_that_a_service_has_is_tried_with_a_connection(agent, taken):
+def test_port_used_by_a_service_is_probed_with_a_plain_connection(agent, taken):
     number = taken(A).getsockname()[1]
     assert agent().listen(A, ["tcp", number])["ports"] == ["in_use"]
 
@@ -141,20 +141,20 @@ def test_a_port_that_a_service_has_is_tried_with_a_connection(agent, taken):
     assert len(answer["rtt"]) == 3
 
 
-def test_a_udp_port_that_a_service_has(agent, taken):
+def test_udp_port_used_by_a_service_is_reported_in_use(agent, taken):
     number = taken(A, socket.SOCK_DGRAM).getsockname()[1]
 
     assert agent().listen(A, ["udp", number])["ports"] == ["in_use"]
 
 
-def test_a_port_of_another_address_is_not_in_the_way(agent, taken):
+def test_same_port_on_another_address_does_not_conflict(agent, taken):
     number = taken(B).getsockname()[1]
 
     assert agent().listen(A, ["tcp", number])["ports"] == ["listening"]
 
 
-def test_nothing_comes_back(agent, taken):
-    """A service that says nothing in the place of an agent, and a UDP port that swallows."""
+def test_unresponsive_tcp_and_udp_ports_are_reported(agent, taken):
+    """A TCP service accepts but sends nothing, and a UDP port drops every packet."""
     tcp, udp = taken(A).getsockname()[1], taken(A, socket.SOCK_DGRAM).getsockname()[1]
 
     answer = agent().probe(A, ["tcp", tcp, True], ["udp", udp, True], timeout=0.5)
@@ -162,7 +162,7 @@ def test_nothing_comes_back(agent, taken):
     assert answer["ports"] == ["silent", "timeout"]
 
 
-def test_something_else_comes_back(agent, taken):
+def test_response_from_another_service_is_reported_as_other(agent, taken):
     service = taken(A)
     asking = agent()
     command = {"address": A, "ports": [["tcp", service.getsockname()[1], True]]}
@@ -175,15 +175,15 @@ def test_something_else_comes_back(agent, taken):
         assert json.loads(asking.process.stdout.readline()) == {"targets": [{"ports": ["other"]}]}
 
 
-def test_a_network_without_a_way(agent):
-    # Reserved: no kernel routes it.
+def test_unroutable_address_is_unreachable(agent):
+    # The kernel routes no TCP connection to the broadcast address.
     answer = agent().probe("255.255.255.255", ["tcp", 9, True])
 
     assert answer["ports"] == ["unreachable"]
 
 
 @pytest.mark.parametrize("kind", [socket.SOCK_STREAM, socket.SOCK_DGRAM])
-def test_a_stranger_gets_nothing(agent, kind):
+def test_client_without_the_nonce_gets_no_response(agent, kind):
     number = free()
     agent().listen(A, ["tcp", number], ["udp", number])
 
@@ -200,7 +200,7 @@ def test_a_stranger_gets_nothing(agent, kind):
 
 @pytest.fixture
 def many_open_files():
-    """Of this process, for the time of a test."""
+    """Raise this process's open file limit for the duration of a test."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     if soft != resource.RLIM_INFINITY:
         most = 4096 if hard == resource.RLIM_INFINITY else min(4096, hard)
@@ -211,8 +211,8 @@ def many_open_files():
 
 @pytest.mark.usefixtures("many_open_files")
 @pytest.mark.parametrize("count", [400, 1200])
-def test_more_connections_at_once_than_are_held_are_all_answered(agent, count):
-    """As when two hundred workers try all ports of the same three hosts."""
+def test_connections_beyond_the_concurrency_limit_are_all_answered(agent, count):
+    """This happens if two hundred workers probe all ports of the same three hosts."""
     number = free()
     asked = agent(through=PATIENT)
     asked.listen(A, ["tcp", number])
@@ -237,7 +237,7 @@ def test_more_connections_at_once_than_are_held_are_all_answered(agent, count):
     assert asked.probe(A, ["tcp", number, True])["ports"] == ["open"]
 
 
-def test_strangers_that_say_nothing_keep_nobody_out(agent):
+def test_idle_foreign_connections_do_not_block_probes(agent):
     number = free()
     asked = agent()
     asked.listen(A, ["tcp", number])
@@ -273,7 +273,7 @@ def test_a_connection_that_is_closed_before_an_answer_is_tried_again(agent, take
     assert answer == {"targets": [{"ports": ["open" if times == 1 else "closed"]}]}
 
 
-def test_more_ports_than_are_tried_at_a_time_keep_their_order(agent):
+def test_results_keep_their_order_beyond_the_concurrency_limit(agent):
     number = free()
     agent().listen(A, ["tcp", number])
     closed = free(B)
@@ -288,16 +288,16 @@ def test_more_ports_than_are_tried_at_a_time_keep_their_order(agent):
     assert results == ["open", "refused"] * 300
 
 
-def test_packets_arrive_whole(agent):
+def test_packets_of_the_full_mtu_arrive(agent):
     spare = agent().listen(A)["spare"]["udp"]
 
     mtu = agent().probe(A, mtu=spare)["mtu"]
 
-    # The loopback interface takes more than a packet can have, so it is another interface's size that counts.
+    # The loopback MTU exceeds the largest IP packet, so the agent uses the MTU of another interface.
     assert mtu["interface"] == mtu["largest"]
 
 
-def test_packets_that_are_swallowed(agent, taken):
+def test_mtu_is_unknown_if_all_packets_are_dropped(agent, taken):
     started = time.monotonic()
     number = taken(A, socket.SOCK_DGRAM).getsockname()[1]
 
@@ -308,7 +308,7 @@ def test_packets_that_are_swallowed(agent, taken):
 
 
 class _Way(threading.Thread):
-    """An agent's end of a path that loses packets of at least so many bytes, for so many seconds."""
+    """A fake agent behind a path that drops packets of `loses` bytes or more, for `seconds` seconds."""
 
     def __init__(self, loses: int, seconds: float) -> None:
         super().__init__(daemon=True)
@@ -324,7 +324,7 @@ class _Way(threading.Thread):
                 self.socket.sendto(message[: _peer_agent.MESSAGE_BYTES], sender)
 
 
-def test_a_path_that_loses_large_packets_is_narrow(agent):
+def test_path_that_drops_large_packets_has_a_lower_mtu(agent):
     way = _Way(1450, 600)
     way.start()
 
@@ -333,8 +333,8 @@ def test_a_path_that_loses_large_packets_is_narrow(agent):
     assert mtu["largest"] == 1440
 
 
-def test_a_path_that_loses_large_packets_for_a_moment_is_not_narrow(agent):
-    # Longer than all tries of the interface's size; the smaller ones arrive after that.
+def test_temporary_loss_of_large_packets_does_not_lower_the_mtu(agent):
+    # The loss outlasts all attempts at the interface MTU, and ends before the smaller sizes are tried.
     way = _Way(1450, 1.5)
     way.start()
 
@@ -343,7 +343,7 @@ def test_a_path_that_loses_large_packets_for_a_moment_is_not_narrow(agent):
     assert mtu["largest"] == mtu["interface"]
 
 
-def test_ipv6(agent):
+def test_probes_work_over_ipv6(agent):
     try:
         with socket.socket(socket.AF_INET6) as probe:
             probe.bind(("::1", 0))
@@ -358,22 +358,22 @@ def test_ipv6(agent):
     assert answer["mtu"]["interface"] == answer["mtu"]["largest"]
 
 
-def test_an_address_that_is_not_the_hosts_own(agent):
-    """As behind address translation: it listens on all that it has."""
+def test_agent_listens_on_all_addresses_if_the_given_one_is_not_local(agent):
+    """This happens behind NAT."""
     number = free()
     assert agent().listen("192.0.2.77", ["tcp", number])["ports"] == ["listening"]
 
     assert agent().probe(A, ["tcp", number, True])["ports"] == ["open"]
 
 
-def test_an_address_that_is_none(agent):
+def test_invalid_address_is_rejected(agent):
     assert agent().listen("no address", ["tcp", free()]) == {
         "ports": ["error"],
         "spare": {"tcp": 0, "udp": 0},
     }
 
 
-def test_a_command_that_is_none_is_an_error_and_not_the_end(agent):
+def test_invalid_command_returns_an_error_and_the_agent_continues(agent):
     asked = agent()
     asked.process.stdin.write(b"no JSON\n")
     asked.process.stdin.flush()
@@ -382,7 +382,7 @@ def test_a_command_that_is_none_is_an_error_and_not_the_end(agent):
     assert "time" in asked.ask({"do": "time"})
 
 
-def test_it_ends_with_its_input_and_its_listeners_with_it(agent):
+def test_agent_and_its_listeners_stop_when_stdin_closes(agent):
     number = free()
     asked = agent()
     asked.listen(A, ["tcp", number])
@@ -393,7 +393,7 @@ def test_it_ends_with_its_input_and_its_listeners_with_it(agent):
         socket.create_connection((A, number), 1)
 
 
-def test_it_ends_when_nothing_more_is_said(agent):
+def test_agent_exits_after_the_idle_timeout(agent):
     started = time.monotonic()
     asked = agent(idle=1)
 
@@ -402,14 +402,14 @@ def test_it_ends_when_nothing_more_is_said(agent):
     assert 0.5 < time.monotonic() - started < 25
 
 
-def test_each_command_gives_it_time_anew(agent):
+def test_each_command_resets_the_idle_timeout(agent):
     asked = agent(idle=5)
     for _number in range(3):
         time.sleep(2)
         assert "time" in asked.ask({"do": "time"})
 
 
-def test_what_listens_is_seen_without_root(taken):
+def test_listening_ports_are_visible_without_root(taken):
     assert taken(A).getsockname()[1] in _peer_agent._listening()
 
 
@@ -425,7 +425,7 @@ def test_what_listens_is_seen_without_root(taken):
         (None, "error"),
     ],
 )
-def test_what_an_error_says(number, said):
+def test_socket_errors_map_to_outcomes(number, said):
     assert _peer_agent.outcome(OSError(number, "") if number else OSError()) == said
 
 
@@ -437,7 +437,7 @@ def test_what_an_error_says(number, said):
         (None, "", None),
     ],
 )
-def test_the_firewall(monkeypatch, tmp_path, path, content, found):
+def test_ufw_is_detected_only_if_enabled(monkeypatch, tmp_path, path, content, found):
     if path:
         (tmp_path / path).write_text(content)
     monkeypatch.setattr(os.path, "isdir", lambda _path: False)
@@ -450,7 +450,7 @@ def test_the_firewall(monkeypatch, tmp_path, path, content, found):
     assert _peer_agent.firewall() == found
 
 
-def test_firewalld(monkeypatch):
+def test_running_firewalld_is_detected(monkeypatch):
     wanted = "/sys/fs/cgroup/system.slice/firewalld.service"
     monkeypatch.setattr(os.path, "isdir", lambda path: path == wanted)
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 
-def test_the_shape_of_a_problem():
+def test_problem_has_id_severity_message_and_fix():
     assert block("disk_full", "It is full.", "Empty it.") == {
         "id": "disk_full",
         "severity": "block",

@@ -16,8 +16,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._sudo import (
 )
 from ansible_collections.k8n.cluster.plugins.module_utils._sudo_run import PROMPT, Attempt
 
-# Recorded on Debian 13 with sudo 1.9.16p2 and sudo-rs 0.2.5, prompts removed; the last ones are
-# from the sources of sudo and sudo-rs.
+# Recorded on Debian 13 with sudo 1.9.16p2 and sudo-rs 0.2.5, without the prompts. The last entries are taken from the
+# source code of sudo and sudo-rs.
 RECORDED = [
     ("sudo: a password is required", "password_required", "sudo requires a password"),
     ("server is not in the sudoers file.", "not_permitted", "the user is not in the sudoers file"),
@@ -69,7 +69,7 @@ RECORDED = [
 
 
 @pytest.mark.parametrize(("text", "status", "reason"), RECORDED)
-def test_classify(text, status, reason):
+def test_real_sudo_messages_are_classified(text, status, reason):
     assert classify(Attempt(1, 0.01, text)) == (status, reason)
 
 
@@ -86,7 +86,7 @@ NOT_NAMED = (1, "server is not in the sudoers file.")
 
 
 class Recording:
-    """Answers as told and remembers how it was called."""
+    """A fake sudo that replies through `answer`, and records its calls."""
 
     def __init__(self, answer, seconds=0.3, refusal_seconds=0.01):
         self.answer = answer
@@ -101,14 +101,14 @@ class Recording:
         return Attempt(returncode, seconds, text)
 
 
-def test_passwordless_is_timed_samples_times():
+def test_passwordless_sudo_is_timed_once_per_sample():
     sudo = Recording(lambda password, tty: OK)
 
     assert probe(sudo, None, 3, 30) == Finding("passwordless", [0.3, 0.3, 0.3], "")
     assert sudo.calls == [(None, False)] * 3
 
 
-def test_the_password_is_not_used_where_none_is_asked_for():
+def test_password_is_not_sent_if_sudo_does_not_ask_for_it():
     sudo = Recording(lambda password, tty: OK)
 
     assert probe(sudo, "secret", 2, 30).status == "passwordless"
@@ -139,14 +139,14 @@ def test_a_slow_sudo_is_run_once():
     assert len(sudo.calls) == 1
 
 
-def test_password_ok():
+def test_correct_password_is_reported_as_password_ok():
     sudo = Recording(lambda password, tty: OK if password else ASKS, refusal_seconds=0.5)
 
     assert probe(sudo, "secret", 3, 30) == Finding("password_ok", [0.3, 0.3, 0.3], "")
     assert sudo.calls == [(None, False), *[("secret", False)] * 3]
 
 
-def test_password_required():
+def test_missing_password_is_reported_as_password_required():
     sudo = Recording(lambda password, tty: ASKS, refusal_seconds=0.02)
 
     expected = Finding("password_required", [0.02], "sudo requires a password")
@@ -154,7 +154,7 @@ def test_password_required():
     assert sudo.calls == [(None, False)]
 
 
-def test_a_wrong_password_is_tried_once_and_its_penalty_not_counted():
+def test_wrong_password_is_tried_once_and_its_delay_is_not_counted():
     times = iter([0.02, 2.4])
     sudo = Recording(lambda password, tty: WRONG if password else ASKS)
 
@@ -165,7 +165,7 @@ def test_a_wrong_password_is_tried_once_and_its_penalty_not_counted():
     assert sudo.calls == [(None, False), ("nope", False)]
 
 
-def test_a_login_without_sudo_is_found_out_with_its_password():
+def test_user_without_sudo_rights_is_detected_with_the_password():
     sudo = Recording(lambda password, tty: NOT_NAMED if password else ASKS)
 
     finding = probe(sudo, "secret", 3, 30)
@@ -182,7 +182,7 @@ def test_a_login_without_sudo_is_found_out_with_its_password():
         (lambda password: NO_TTY, None, [0.01], "sudo requires a terminal", "requires_tty"),
     ],
 )
-def test_requiretty_is_looked_behind(behind, password, seconds, reason, with_tty):
+def test_requiretty_is_probed_again_with_a_terminal(behind, password, seconds, reason, with_tty):
     sudo = Recording(lambda password, tty: behind(password) if tty else NO_TTY)
 
     assert probe(sudo, password, 3, 30) == Finding("requires_tty", seconds, reason, with_tty)
@@ -190,7 +190,7 @@ def test_requiretty_is_looked_behind(behind, password, seconds, reason, with_tty
     assert sudo.calls[1] == (None, True)
 
 
-def test_a_hanging_sudo():
+def test_hanging_sudo_is_reported_as_timed_out():
     def sudo(password, timeout, tty):
         return Attempt(None, timeout, "")
 
@@ -207,7 +207,7 @@ def test_a_hanging_sudo():
         ),
     ],
 )
-def test_no_sudo_to_run(error, finding):
+def test_missing_or_unexecutable_sudo_is_reported(error, finding):
     def sudo(password, timeout, tty):
         raise error
 
@@ -224,18 +224,18 @@ def test_no_sudo_to_run(error, finding):
         (["sudoers", "adm"], False),
     ],
 )
-def test_in_sudo_group(groups, member):
+def test_sudo_wheel_and_admin_count_as_sudo_groups(groups, member):
     assert Login("server", groups).in_sudo_group is member
 
 
-def test_the_present_login():
+def test_current_user_and_groups_are_read():
     login = current_login()
 
     assert login.user
     assert login.groups
 
 
-def test_measure_as_root(monkeypatch):
+def test_root_needs_no_sudo(monkeypatch):
     monkeypatch.setattr("os.getuid", lambda: 0)
 
     runs = measure(None, 3, 30)
@@ -255,12 +255,12 @@ WRAPPED = f"[sudo: {PROMPT}] Password:"
         (f"{PROMPT} more", False, True),
         (WRAPPED, False, False),
         (WRAPPED, True, True),
-        # PAM in its own words, and a sudo that asked on another way.
+        # PAM's own prompt, and a sudo that prompted through another channel.
         ("Verification code:", True, False),
         ("", True, False),
     ],
 )
-def test_whether_ansible_finds_the_prompt(asked, wrapped, found):
+def test_prompt_is_unknown_if_ansible_would_not_recognize_it(asked, wrapped, found):
     assert finds(asked, wrapped) is found
 
     def sudo(password, timeout, tty):
@@ -269,7 +269,7 @@ def test_whether_ansible_finds_the_prompt(asked, wrapped, found):
     finding = probe(sudo, "secret", 3, 30, wrapped)
     assert finding.status == ("password_ok" if found else "prompt_unknown")
     assert found or finding.reason == asked
-    # Where no password is asked for, nobody waits for a prompt.
+    # If sudo asks for no password, the prompt does not matter.
     assert (
         probe(lambda password, timeout, tty: Attempt(0, 0.05, "", asked), "secret", 3, 30).status
         == "passwordless"

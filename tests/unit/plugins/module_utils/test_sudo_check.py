@@ -61,7 +61,7 @@ def only(problems):
 
 
 @pytest.mark.parametrize("status", ["root", "passwordless", "password_ok"])
-def test_no_problem(status):
+def test_working_sudo_has_no_problems(status):
     values, problems = check(Finding(status, [0.03, 0.01, 0.0204], ""))
 
     assert problems == []
@@ -75,7 +75,7 @@ def test_no_problem(status):
     }
 
 
-def test_no_sudo_was_run():
+def test_seconds_are_none_if_sudo_was_not_run():
     values, _problems = check(Finding("root", [], ""))
 
     assert values["seconds"] is None
@@ -160,13 +160,13 @@ def test_no_sudo_was_run():
         ),
     ],
 )
-def test_a_status_that_blocks(status, login, problem_id, message, fix):
+def test_unusable_sudo_blocks_with_a_fix(status, login, problem_id, message, fix):
     _values, problems = check(Finding(status, [0.01], "it is no good."), login=login)
 
     assert only(problems) == problem_of(problem_id, "block", message, fix)
 
 
-def test_requiretty_with_pipelining():
+def test_requiretty_blocks_with_pipelining():
     finding = Finding("requires_tty", [0.01], "", "passwordless")
 
     values, problems = check(finding, pipelining=True)
@@ -183,13 +183,13 @@ def test_requiretty_with_pipelining():
     )
 
 
-def test_requiretty_without_pipelining():
+def test_requiretty_only_warns_without_pipelining():
     _values, problems = check(Finding("requires_tty", [0.01], "", "passwordless"))
 
     assert only(problems)["severity"] == "warn"
 
 
-def test_requiretty_does_not_hide_what_is_behind_it():
+def test_requiretty_does_not_hide_other_sudo_problems():
     _values, problems = check(Finding("requires_tty", [0.01], "asks", "password_required"))
 
     assert [(problem["id"], problem["severity"]) for problem in problems] == [
@@ -198,7 +198,7 @@ def test_requiretty_does_not_hide_what_is_behind_it():
     ]
 
 
-def test_timed_out():
+def test_sudo_timeout_blocks():
     values, problems = check(Finding("timed_out", [30.0], ""), resolves=False)
 
     assert values["hostname_resolves"] is False
@@ -221,13 +221,13 @@ def test_timed_out():
         (20.0, None, "warn"),
     ],
 )
-def test_slow(median, timeout, severity):
+def test_slow_sudo_warns_and_blocks_at_the_connection_timeout(median, timeout, severity):
     _values, problems = check(Finding("passwordless", [median], ""), timeout=timeout)
 
     assert [problem["severity"] for problem in problems] == ([severity] if severity else [])
 
 
-def test_slow_because_of_the_name():
+def test_slow_sudo_is_attributed_to_an_unresolved_hostname():
     _values, problems = check(Finding("passwordless", [20.04], ""), resolves=False)
 
     assert only(problems) == block(
@@ -239,7 +239,7 @@ def test_slow_because_of_the_name():
     )
 
 
-def test_slow_for_another_reason():
+def test_slow_sudo_with_a_resolved_hostname_suggests_other_causes():
     _values, problems = check(Finding("passwordless", [3.0], ""))
 
     assert only(problems) == warn(
@@ -253,14 +253,14 @@ def test_slow_for_another_reason():
     )
 
 
-def test_slow_to_ask_for_a_password():
+def test_slow_password_prompt_reports_both_problems():
     _values, problems = check(Finding("password_required", [20.0], "asks"), resolves=False)
 
     assert [problem["id"] for problem in problems] == ["sudo_password_required", "sudo_slow"]
 
 
 @pytest.mark.parametrize("password", ["secret", "pä ss'\"word\\", "password"])
-def test_the_hidden_password_comes_back(password):
+def test_hidden_password_is_decoded_again(password):
     hidden = hide(password)
 
     assert password not in hidden
@@ -269,7 +269,7 @@ def test_the_hidden_password_comes_back(password):
     ) == Control(password, True, 10.0)
 
 
-def test_no_password():
+def test_unset_password_stays_none():
     params = {"become_password": None, "pipelining": False, "timeout": None, **COMMAND}
 
     assert control_from(params) == Control(None, False, None)
@@ -290,7 +290,7 @@ def test_no_password():
         ),
     ],
 )
-def test_a_prompt_that_ansible_does_not_know(asked, whose, exe):
+def test_prompt_that_ansible_does_not_recognize_blocks(asked, whose, exe):
     [problem] = check(Finding("prompt_unknown", [0.01], asked))[1]
 
     assert problem == block(

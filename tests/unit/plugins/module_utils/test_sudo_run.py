@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._sudo_run import (
 
 @pytest.fixture
 def fake_sudo(tmp_path, monkeypatch):
-    """Puts a shell script named sudo first in the path."""
+    """Return a function that installs a shell script named sudo at the front of PATH."""
 
     def make(script):
         path = tmp_path / "sudo"
@@ -31,7 +31,7 @@ def fake_sudo(tmp_path, monkeypatch):
     return make
 
 
-def test_without_a_password_sudo_may_not_ask(fake_sudo):
+def test_sudo_runs_non_interactively_without_a_password(fake_sudo):
     fake_sudo('echo "$@ $LC_ALL"')
 
     attempt = run_sudo(None, 10, tty=False)
@@ -53,7 +53,7 @@ def test_the_password_comes_on_standard_input_only(fake_sudo):
     assert "pä ss" not in (tmp_path / "env").read_text(encoding="utf-8")
 
 
-def test_what_it_says_on_both_streams_is_heard(fake_sudo):
+def test_stdout_and_stderr_are_both_captured(fake_sudo):
     fake_sudo(f"printf '{PROMPT}' >&2; echo; echo 'Sorry, try again.' >&2; exit 1")
 
     attempt = run_sudo("x" * 9, 10, tty=False)
@@ -71,13 +71,13 @@ def test_sudo_gets_a_session_of_its_own(fake_sudo, tty):
 
 
 @pytest.mark.parametrize(("tty", "answer"), [(False, "none"), (True, "terminal")])
-def test_the_terminal(fake_sudo, tty, answer):
+def test_sudo_gets_a_terminal_only_if_requested(fake_sudo, tty, answer):
     fake_sudo("if true 2>&- > /dev/tty; then echo terminal; else echo none; fi")
 
     assert run_sudo(None, 10, tty=tty).text == answer
 
 
-def test_a_hanging_sudo_ends_the_wait(fake_sudo):
+def test_hanging_sudo_times_out(fake_sudo):
     fake_sudo("exec sleep 60")
     started = time.monotonic()
 
@@ -98,7 +98,7 @@ def test_a_sudo_that_cannot_be_killed_is_left_alone(fake_sudo, monkeypatch):
     assert run_sudo("password", 0.3, tty=False).returncode is None
 
 
-def test_somebody_else_holding_the_output_open_does_not_matter(fake_sudo):
+def test_background_process_that_holds_the_output_open_is_not_waited_for(fake_sudo):
     fake_sudo("sleep 60 & echo done")
     started = time.monotonic()
 
@@ -108,13 +108,13 @@ def test_somebody_else_holding_the_output_open_does_not_matter(fake_sudo):
     assert time.monotonic() - started < 30
 
 
-def test_a_sudo_that_closes_its_output_and_hangs(fake_sudo):
+def test_sudo_that_closes_its_output_and_hangs_times_out(fake_sudo):
     fake_sudo("exec >&- 2>&-; sleep 20")
 
     assert run_sudo(None, 0.5, tty=False).returncode is None
 
 
-def test_endless_output_is_cut(fake_sudo):
+def test_endless_output_is_truncated(fake_sudo):
     fake_sudo("exec yes")
 
     attempt = run_sudo(None, 0.5, tty=False)
@@ -123,7 +123,7 @@ def test_endless_output_is_cut(fake_sudo):
     assert len(attempt.text) <= 65536
 
 
-def test_no_sudo(monkeypatch, tmp_path):
+def test_missing_sudo_raises(monkeypatch, tmp_path):
     monkeypatch.setenv("PATH", str(tmp_path))
 
     with pytest.raises(FileNotFoundError):
@@ -138,11 +138,11 @@ def test_no_sudo(monkeypatch, tmp_path):
         (b"you typed hunter2 wrong", "hunter2", "you typed ******** wrong"),
     ],
 )
-def test_clean(output, password, text):
+def test_clean_removes_prompt_control_characters_and_password(output, password, text):
     assert clean(output, password) == text
 
 
-def test_the_program_and_the_options_that_are_in_force(fake_sudo, tmp_path):
+def test_configured_become_command_and_options_are_used(fake_sudo, tmp_path):
     fake_sudo('echo "$0 $@"')
     other = tmp_path / "sudo.ws"
     other.write_text('#!/bin/sh\necho "other $@"\n', encoding="utf-8")
@@ -167,5 +167,5 @@ def test_the_program_and_the_options_that_are_in_force(fake_sudo, tmp_path):
         ("", ""),
     ],
 )
-def test_the_line_with_which_it_asked(said, line):
+def test_prompt_line_is_extracted_from_the_output(said, line):
     assert asked(said.encode(), "secretword") == line

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Small programs in place of those of a cluster; tests/e2e has the real ones."""
+"""Fake binaries in place of the cluster's. tests/e2e uses the real ones."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster import ask, e
 
 @pytest.fixture
 def programs(tmp_path, monkeypatch):
-    """A function that puts these programs there, by their names, each of which writes down how it was called."""
+    """Return a function that installs shell scripts by name. Each script logs its arguments to the file `ran`."""
     monkeypatch.setattr(ask, "BARE", ["/usr/bin/env", "-i", f"PATH={tmp_path}:/usr/bin:/bin"])
     monkeypatch.setattr(etcd, "login", lambda _env, _certificates: ["--cacert=x"])
 

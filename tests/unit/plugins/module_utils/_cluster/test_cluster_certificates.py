@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The certificates are made by openssl, which nothing that is tested uses."""
+"""Test certificate parsing. openssl creates the certificates; the code under test does not use it."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256"]
 
 @pytest.fixture(scope="module")
 def pem(tmp_path_factory):
-    """A function that makes a certificate for so many days and returns its PEM text."""
+    """Return a function that creates a certificate that is valid for `days`, and returns it as PEM."""
     folder = tmp_path_factory.mktemp("openssl")
 
     def make(days, *more):
@@ -43,13 +43,13 @@ def pem(tmp_path_factory):
     return make
 
 
-# Until 2049 the date is a UTCTime, from then on a GeneralizedTime.
+# Dates up to 2049 are encoded as UTCTime, later ones as GeneralizedTime.
 @pytest.mark.parametrize("days", [1, 365, 36500])
-def test_the_end_of_a_certificate(pem, days):
+def test_expiry_date_is_parsed(pem, days):
     assert abs(certificates.not_after(pem(days)) - time.time() - days * DAY) < 60
 
 
-def test_the_names_of_a_certificate(pem):
+def test_subject_alternative_names_are_parsed(pem):
     named = pem(1, "-addext", "subjectAltName=DNS:n1,email:a@b.c,IP:10.0.0.1,IP:fd00::1")
 
     assert certificates.names(named) == ["n1", "10.0.0.1", "fd00::1"]
@@ -66,24 +66,24 @@ def test_the_names_of_a_certificate(pem):
         "-----BEGIN CERTIFICATE-----\nMIIBszCCAVmgAwIBAgIU\n-----END CERTIFICATE-----",
     ],
 )
-def test_what_is_no_certificate(text):
+def test_invalid_certificate_is_rejected(text):
     with pytest.raises(certificates.CertificateError):
         certificates.not_after(text)
     with pytest.raises(certificates.CertificateError):
         certificates.names(text)
 
 
-def test_every_cut_of_a_certificate_is_no_certificate(pem):
+def test_certificate_truncated_at_any_length_is_rejected(pem):
     der = ssl.PEM_cert_to_DER_cert(pem(1))
     for length in range(len(der)):
         with pytest.raises(certificates.CertificateError):
             certificates.not_after(ssl.DER_cert_to_PEM_cert(der[:length]))
 
 
-def test_all_files_of_a_host(pem, tmp_path):
+def test_certificates_of_a_host_are_listed_by_expiry(pem, tmp_path):
     soon, later, ca = pem(1), pem(10), pem(100)
     (tmp_path / "ca.pem").write_text(ca, encoding="utf-8")
-    # Key and certificate in one file, as the kubelet has it.
+    # The kubelet keeps its key and certificate in one file.
     (tmp_path / "kubelet.pem").write_text(
         f"{later}-----BEGIN EC PRIVATE KEY-----\nMA==\n-----END EC PRIVATE KEY-----\n",
         encoding="utf-8",
@@ -92,7 +92,7 @@ def test_all_files_of_a_host(pem, tmp_path):
     (tmp_path / "admin.conf").write_text(
         f"users:\n- user:\n    client-certificate-data: {data}\n", encoding="utf-8"
     )
-    # Names a file instead.
+    # This kubeconfig refers to a certificate file instead of embedding it.
     (tmp_path / "kubelet.conf").write_text("users:\n- user:\n    client-certificate: /x.pem\n")
     (tmp_path / "broken.pem").write_bytes(b"\xff\x00garbage")
     (tmp_path / "folder.pem").mkdir()
@@ -107,15 +107,15 @@ def test_all_files_of_a_host(pem, tmp_path):
     ]
     assert abs(found["first"][0]["not_after"] - time.time() - DAY) < 60
     assert found["unreadable"] == [f"{tmp_path}/broken.pem", f"{tmp_path}/folder.pem"]
-    # Nothing of what they hold.
+    # The result must not include file contents.
     assert data not in str(found)
 
 
-def test_no_files():
+def test_no_patterns_give_an_empty_result():
     assert certificates.collect([]) == {"count": 0, "first": [], "unreadable": []}
 
 
-def test_a_kubeconfig_with_something_else_for_a_certificate(tmp_path):
+def test_kubeconfig_with_invalid_certificate_data_is_ignored(tmp_path):
     (tmp_path / "admin.conf").write_text("    client-certificate-data: %%%\n", encoding="utf-8")
 
     assert certificates.collect([f"{tmp_path}/*"]) == {"count": 0, "first": [], "unreadable": []}

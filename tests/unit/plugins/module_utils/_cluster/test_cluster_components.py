@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Readiness, units and images, with MOCK programs."""
+"""Test the checks of readiness, systemd units and images, with mock binaries."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def test_failed_readiness_checks_and_components_are_named(programs, tmp_path):
         ("enabled-runtime", "enabled", ["kubelet"]),
     ],
 )
-def test_a_unit_starts_at_boot_if_it_is_enabled_or_wanted_by_an_enabled_one(
+def test_unit_starts_at_boot_if_enabled_or_wanted_by_an_enabled_unit(
     monkeypatch, kubelet, runtime, expected
 ):
     shown = {
@@ -71,7 +71,7 @@ def test_the_pause_image_is_the_pinned_one_or_the_newest(programs, pinned, expec
     assert images.pause_image(f"{directory}/crictl", 60) == expected
 
 
-def test_the_age_of_the_api_server_is_that_of_its_process(tmp_path):
+def test_api_server_age_is_read_from_its_process(tmp_path):
     (tmp_path / "uptime").write_text("1000.0 0.0")
     assert components.api_server_seconds(tmp_path) is None
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Against a real server on the loopback, which answers as told."""
+"""Test the cluster DNS probe against a scripted name server on the loopback interface."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import threading
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import dns
 
-# As roles/kubernetes/node/templates/kubelet-config.v1beta1.yaml.j2 of Kubespray v2.31.0 writes it.
+# Output of roles/kubernetes/node/templates/kubelet-config.v1beta1.yaml.j2 in Kubespray v2.31.0.
 KUBELET = """\
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
@@ -28,7 +28,7 @@ kubeReservedCgroup: /kube.slice
 
 @pytest.fixture
 def server():
-    """Starts a name server; returns its port and the list of the questions that came."""
+    """Return a function that starts a name server and returns its port and the list of received queries."""
     sockets = []
 
     def start(make_answers):
@@ -59,7 +59,7 @@ def reply(question, rcode=0, records=1):
     return question[:2] + struct.pack(">HHHHH", 0x8180 | rcode, 1, records, 0, 0) + question[12:]
 
 
-def test_what_the_kubelet_gives_to_pods():
+def test_cluster_dns_and_domain_are_read_from_the_kubelet_config():
     assert dns.servers(KUBELET) == ["169.254.25.10", "10.233.0.3"]
     assert dns.domain(KUBELET) == "cluster.local"
     assert dns.servers('clusterDNS:\n  - "fd00::a"\nx: 1\n') == ["fd00::a"]
@@ -69,11 +69,11 @@ def test_what_the_kubelet_gives_to_pods():
     assert dns.domain("") == "cluster.local"
 
 
-def test_an_answer(server):
+def test_successful_lookup_sends_one_valid_query(server):
     port, questions = server(lambda question: [reply(question)])
 
     assert dns.ask("127.0.0.1", "kubernetes.default.svc.cluster.local", 2.0, port) is None
-    # One question for an A record of the internet's class, as RFC 1035 has it.
+    # One query for an A record in class IN, as specified in RFC 1035.
     assert len(questions) == 1
     assert questions[0][2:] == (
         b"\x01\x00\0\x01\0\0\0\0\0\0"
@@ -86,40 +86,40 @@ def test_an_answer(server):
     ("rcode", "records", "said"),
     [(3, 0, "NXDOMAIN"), (2, 0, "SERVFAIL"), (0, 0, "no address"), (9, 0, "error 9")],
 )
-def test_an_answer_without_the_address(server, rcode, records, said):
+def test_response_without_an_address_is_an_error(server, rcode, records, said):
     port, _questions = server(lambda question: [reply(question, rcode, records)])
 
     assert dns.ask("127.0.0.1", "kubernetes.default.svc.cluster.local", 2.0, port) == said
 
 
-def test_services_of_ipv6_alone_behind_a_name_server_with_an_ipv4_address(server):
-    """Kubespray's nodelocaldns_ip is 169.254.25.10, whatever the services have."""
+def test_ipv6_only_service_is_resolved_through_an_ipv4_name_server(server):
+    """Kubespray's nodelocaldns_ip is 169.254.25.10, regardless of the IP family of the Services."""
     port, questions = server(lambda question: [reply(question, records=question[-3] == 28)])
 
     assert dns.ask("127.0.0.1", "kubernetes.default.svc.cluster.local", 2.0, port) is None
     assert [question[-3] for question in questions] == [1, 28]
 
 
-def test_silence_is_bounded_and_tried_twice(server):
+def test_unanswered_query_is_sent_twice_and_times_out(server):
     port, questions = server(lambda _question: [])
 
     assert dns.ask("127.0.0.1", "x.cluster.local", 0.2, port) == "no answer within 0.2 s"
     assert len(questions) == 2
 
 
-def test_what_is_no_answer_to_the_question_does_not_count(server):
+def test_unrelated_responses_are_ignored(server):
     port, _questions = server(lambda question: [b"", b"\0", b"xx" + question[2:], reply(question)])
 
     assert dns.ask("127.0.0.1", "x.cluster.local", 2.0, port) is None
 
 
-def test_a_server_that_talks_without_end_is_bounded(server):
+def test_flood_of_unrelated_responses_still_times_out(server):
     port, _questions = server(lambda question: [b"xx" + question[2:]] * 50)
 
     assert dns.ask("127.0.0.1", "x.cluster.local", 0.3, port) == "no answer within 0.3 s"
 
 
-def test_nobody_there(server):
+def test_closed_port_is_reported_as_refused(server):
     port, _questions = server(lambda _question: [])
     closed = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     closed.bind(("127.0.0.1", 0))
@@ -129,11 +129,11 @@ def test_nobody_there(server):
     assert dns.ask("127.0.0.1", "x.cluster.local", 1.0, port) == "Connection refused"
 
 
-def test_a_host_without_kubelet(tmp_path):
+def test_host_without_a_kubelet_has_no_result(tmp_path):
     assert dns.collect(str(tmp_path / "kubelet-config.yaml"), 1.0) is None
 
 
-def test_all_servers_of_a_kubelet(tmp_path, monkeypatch):
+def test_every_cluster_dns_server_is_queried(tmp_path, monkeypatch):
     file = tmp_path / "kubelet-config.yaml"
     file.write_text(KUBELET, encoding="utf-8")
     monkeypatch.setattr(

@@ -35,7 +35,7 @@ def budget(name, app, allowed, namespace="default"):
     )
 
 
-def test_what_leaves_a_node_and_what_forbids_it():
+def test_forecast_classifies_evicted_pods_and_blocking_budgets():
     pods = [
         pod(
             "web-a",
@@ -44,7 +44,7 @@ def test_what_leaves_a_node_and_what_forbids_it():
         ),
         pod("web-b", "n2"),
         pod("one-a", "n1", owner="one-5f"),
-        # Of a Job that is done nothing is lost, nor of one that failed.
+        # Succeeded and failed pods are ignored.
         pod("job-a", "n1", "Job", "job", "Succeeded"),
         pod("one-b", "n2", owner="one-5f", phase="Failed"),
         pod("own-a", "n1", None, volumes=[{"persistentVolumeClaim": {"claimName": "kept"}}]),
@@ -78,8 +78,8 @@ def test_what_leaves_a_node_and_what_forbids_it():
     [([["n1"]], True), ([["n2"]], False), ([["n1", "n2"]], False), ([["n1"], ["n2"]], False)],
     ids=["here", "elsewhere", "either", "copied"],
 )
-def test_a_volume_that_its_driver_has_on_one_host(hosts, bound):
-    """Kubernetes places no pod where the affinity of its volume does not fit."""
+def test_csi_volume_with_affinity_to_only_this_node_binds_the_pod(hosts, bound):
+    """Kubernetes schedules a pod only on nodes that match the node affinity of its volumes."""
     terms = [
         {"matchExpressions": [{"key": "topology.topolvm.io/node", "operator": "In", "values": names}]}
         for names in hosts
@@ -117,7 +117,7 @@ def exhausted(name="b", healthy=0, **spec):
         ({}, {"selector": {}, "unhealthyPodEvictionPolicy": "AlwaysAllow"}, True),
     ],
 )
-def test_the_rules_of_the_eviction_api(state, spec, blocks):
+def test_forecast_follows_the_rules_of_the_eviction_api(state, spec, blocks):
     found = drain.forecast([drain.keep_pod(raw_pod(**state))], [exhausted(**spec)], "n1")
     assert found["forbidden"] == (["ns/b"] if blocks else [])
 
@@ -127,7 +127,7 @@ def test_a_pod_under_two_budgets_is_named_even_if_both_allow_eviction():
     assert found["overlapping"] == [{"pod": "default/web-a", "budgets": ["default/x", "default/y"]}]
 
 
-def test_no_blocking_budget_is_cut_off():
+def test_list_of_blocking_budgets_is_not_truncated():
     budgets = [exhausted(str(number), selector={}) for number in range(30)]
     assert len(drain.forecast([drain.keep_pod(raw_pod())], budgets, "n1")["forbidden"]) == 30
 

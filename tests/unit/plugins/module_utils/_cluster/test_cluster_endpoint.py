@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What led to the first control plane host leads to this one. The programs are stand-ins."""
+"""Test moving the API endpoint from the first control plane host to this host. The binaries are mocks."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def kubeconfig(server):
 
 @pytest.fixture
 def host(programs, tmp_path):
-    """A function that makes a host that has joined by one address, and for which Kubespray has written another."""
+    """Return a factory for a host that joined through `joined`, and whose kubeadm config names `written`."""
 
     def make(joined, written):
         data = {
@@ -44,7 +44,7 @@ def host(programs, tmp_path):
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
-def test_only_what_led_to_the_first_one_changes(host, tmp_path, check_mode):
+def test_only_references_to_the_old_first_host_change(host, tmp_path, check_mode):
     assert endpoint.move(host(FIRST, OWN), True, 5, check_mode) == [
         f"{tmp_path}/kubelet.conf",
         f"{tmp_path}/admin.conf",
@@ -63,5 +63,5 @@ def test_a_second_run_changes_nothing(host):
     assert endpoint.move(places, False, 5, False) == []
 
 
-def test_a_load_balancer_stays(host):
+def test_load_balancer_endpoint_is_kept(host):
     assert endpoint.move(host("lb.example:8383", "lb.example:8383"), True, 5, False) == []

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The answers are those of a real etcd 3.4.23; tests/integration/test_verify.py asks a real one."""
+"""Test the etcd probe with responses recorded from etcd 3.4.23.
+
+tests/integration/test_verify.py queries a real etcd.
+"""
 
 from __future__ import annotations
 
@@ -69,7 +72,7 @@ HEALTH = [
 
 @pytest.fixture
 def places(tmp_path):
-    """etcd.env, and an etcdctl that answers as given, and keeps its arguments and environment."""
+    """Return a factory for etcd.env and a fake etcdctl that logs its arguments and environment."""
 
     def make(status="[]", members="{}", health="[]", env=ENV):
         (tmp_path / "etcd.env").write_text(env, encoding="utf-8")
@@ -91,7 +94,7 @@ def places(tmp_path):
     return make
 
 
-def test_the_limit_of_kubeadms_etcd_is_in_its_manifest(tmp_path):
+def test_quota_of_kubeadm_etcd_is_read_from_its_manifest(tmp_path):
     """With etcd_deployment_type kubeadm there is no /etc/etcd.env."""
     (tmp_path / "etcd.yaml").write_text(
         "    - etcd\n    - --name=n1\n    - --quota-backend-bytes=8589934592\n", encoding="utf-8"
@@ -102,9 +105,7 @@ def test_the_limit_of_kubeadms_etcd_is_in_its_manifest(tmp_path):
     assert etcd.collect(places, 1.0)["quota_bytes"] == 8589934592
 
 
-def test_everything_is_asked_with_the_certificate_that_kubespray_names(
-    places, tmp_path, monkeypatch
-):
+def test_etcdctl_uses_the_certificate_from_etcd_env(places, tmp_path, monkeypatch):
     monkeypatch.setattr(etcd, "state", lambda _unit, _timeout: "active")
     monkeypatch.setenv("ETCDCTL_CERT", "/root/other.pem")
     monkeypatch.setenv("https_proxy", "http://proxy:3128")
@@ -113,7 +114,7 @@ def test_everything_is_asked_with_the_certificate_that_kubespray_names(
     found = etcd.collect(there, 10.0)
 
     assert found.pop("service") == "active"
-    # Of this machine's own /var/lib/etcd.
+    # This value depends on /var/lib/etcd on the test machine.
     del found["empty"]
     assert found == {
         "configured": True,
@@ -161,13 +162,13 @@ def test_everything_is_asked_with_the_certificate_that_kubespray_names(
         f"{login} endpoint status",
         f"{login} member list",
     ]
-    # etcdctl refuses a variable beside its flag, and a proxy would lead elsewhere.
+    # etcdctl rejects a variable that duplicates a flag, and a proxy would divert the connection.
     env = (tmp_path / "env").read_text(encoding="utf-8")
     assert "ETCDCTL_CERT" not in env
     assert "proxy" not in env
 
 
-def test_a_member_without_leader(places):
+def test_member_without_a_leader_reports_leader_0(places):
     status = json.loads(json.dumps(STATUS))
     del status[0]["Status"]["leader"]
     status[0]["Status"]["errors"] = ["etcdserver: no leader"]
@@ -179,7 +180,7 @@ def test_a_member_without_leader(places):
 
 
 @pytest.mark.parametrize("answer", ["", "null", "[]", "{", "panic: no\n"])
-def test_no_answer_has_the_reason_that_etcdctl_gives(places, answer):
+def test_missing_response_is_reported_with_the_etcdctl_error(places, answer):
     found = etcd.collect(places(answer, answer, answer), 10.0)
 
     assert found["configured"] is True
@@ -190,14 +191,14 @@ def test_no_answer_has_the_reason_that_etcdctl_gives(places, answer):
 @pytest.mark.parametrize(
     "answer", ['[{"Status": {}}]', '{"members": 1}', "[1]", '"text"', '{"members": [{"ID": "x"}]}']
 )
-def test_an_answer_of_another_form_is_no_answer(places, answer):
+def test_malformed_response_is_reported(places, answer):
     found = etcd.collect(places(answer, answer, answer), 10.0)
 
     assert found["status"] is found["members"] is found["health"] is None
     assert set(found["errors"].values()) == {"the response has an unexpected format"}
 
 
-def test_no_etcd_is_set_up(places, tmp_path):
+def test_etcdctl_is_not_run_if_etcd_is_not_configured(places, tmp_path):
     there = places(env="PATH=/bin\n")
 
     found = etcd.collect(there, 10.0)
@@ -217,7 +218,7 @@ def test_no_etcd_is_set_up(places, tmp_path):
     assert not (tmp_path / "asked").exists()
 
 
-def test_the_etcd_of_kubeadm_has_its_certificates_beside_those_of_kubernetes(places, tmp_path):
+def test_kubeadm_etcd_is_queried_with_kubeadms_certificates(places, tmp_path):
     there = places(json.dumps(STATUS), env="")
     (tmp_path / "etcd.env").unlink()
     (tmp_path / "kubeadm").mkdir()
@@ -231,7 +232,7 @@ def test_the_etcd_of_kubeadm_has_its_certificates_beside_those_of_kubernetes(pla
     )
 
 
-def test_no_etcdctl(places, tmp_path):
+def test_missing_etcdctl_is_reported(places, tmp_path):
     there = places()
     (tmp_path / "etcdctl").unlink()
 
@@ -241,7 +242,7 @@ def test_no_etcdctl(places, tmp_path):
     assert all("No such file or directory" in error for error in errors.values())
 
 
-def test_an_etcdctl_that_hangs_is_ended(places, tmp_path):
+def test_hanging_etcdctl_is_killed(places, tmp_path):
     there = places()
     (tmp_path / "etcdctl").write_text("#!/bin/sh\nexec sleep 60\n", encoding="utf-8")
 
@@ -250,11 +251,11 @@ def test_an_etcdctl_that_hangs_is_ended(places, tmp_path):
     }
 
 
-def test_a_database_is_empty_without_a_key_of_kubernetes(tmp_path):
+def test_database_without_kubernetes_keys_is_empty(tmp_path):
     path = tmp_path / "db"
     assert etcd.is_empty(path)
     for content, empty in ((b"", True), (b"\0members\0", True), (b"\0/registry/pods/a", False)):
         path.write_bytes(content)
         assert etcd.is_empty(path) is empty
-    # What cannot be read must not be replaced by a snapshot.
+    # An unreadable database does not count as empty, so that no snapshot replaces it.
     assert not etcd.is_empty(tmp_path)

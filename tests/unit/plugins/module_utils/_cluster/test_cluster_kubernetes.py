@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A kubectl that prints what it is given; test_verify_recorded.py has what comes of a real API server's answers."""
+"""Test the Kubernetes probe with a fake kubectl.
+
+test_verify_recorded.py covers the responses of a real API server.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +27,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.pods import o
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.pods import pods as pods_of
 
 NOW = 1_796_000_000.0
-# Of a node that nothing keeps pods from.
+# The fields of a schedulable node.
 OPEN = {
     "cordoned": False, "cordoned_since": None, "pod_ranges": ["10.233.64.0/24"], "in_flannel": False,
     "pressure": [],
@@ -134,7 +137,7 @@ LISTS = (
 
 @pytest.fixture
 def places(tmp_path):
-    """A kubectl that answers as given and keeps its arguments."""
+    """Return a factory for a fake kubectl that prints the given responses and logs its arguments."""
 
     def make(version="{}", nodes="{}", pods="{}", **others):
         empty = json.dumps({"metadata": {}, "items": []})
@@ -158,7 +161,7 @@ def places(tmp_path):
     return make
 
 
-def test_everything_is_asked_raw_and_leaves_no_cache(places, tmp_path):
+def test_all_requests_use_get_raw_and_leave_no_cache(places, tmp_path):
     found = kubernetes.collect(
         places(json.dumps(VERSION), json.dumps(NODES), json.dumps(PODS)), 10.0
     )
@@ -227,8 +230,8 @@ def test_everything_is_asked_raw_and_leaves_no_cache(places, tmp_path):
     )
 
 
-def test_the_api_server_that_is_asked_is_this_hosts_own(places, tmp_path):
-    """kubeadm writes the first control plane host, or the load balancer, into the admin.conf of all of them."""
+def test_probe_queries_the_local_api_server(places, tmp_path):
+    """On every host, kubeadm's admin.conf points to the first control plane host or the load balancer."""
     there = places(json.dumps(VERSION))
     (tmp_path / "manifests").mkdir()
     (tmp_path / "manifests" / "kube-apiserver.yaml").write_text(
@@ -243,8 +246,8 @@ def test_the_api_server_that_is_asked_is_this_hosts_own(places, tmp_path):
     assert all(" --server=https://[fd00::2]:8443 " in line for line in asked)
 
 
-def test_a_list_comes_in_pages(places, tmp_path):
-    """One of many nodes may be as large as this host's memory."""
+def test_lists_are_fetched_in_pages(places, tmp_path):
+    """The node list of a large cluster may not fit into the host's memory."""
     there = places(json.dumps(VERSION), json.dumps(NODES), json.dumps(PODS))
     first = {"metadata": {"continue": "x=&y"}, "items": NODES["items"][:1]}
     second = {"metadata": {"continue": ""}, "items": NODES["items"][1:]}
@@ -262,7 +265,7 @@ def test_a_list_comes_in_pages(places, tmp_path):
     assert [node["name"] for node in kubernetes.collect(there, 10.0)["nodes"]] == ["n1", "n2"]
 
 
-def test_a_list_without_end_is_given_up(monkeypatch):
+def test_endless_list_times_out(monkeypatch):
     clock = [0.0]
     monkeypatch.setattr(time, "monotonic", lambda: clock[0])
 
@@ -278,7 +281,7 @@ def test_a_list_without_end_is_given_up(monkeypatch):
 
 
 @pytest.mark.parametrize("answer", ["", "null", "error: no\n"])
-def test_an_api_server_that_is_silent(places, tmp_path, monkeypatch, answer):
+def test_unresponsive_api_server_is_queried_only_once(places, tmp_path, monkeypatch, answer):
     monkeypatch.setattr(static_pod, "last_words", lambda name: f"{name} said no")
 
     found = kubernetes.collect(places(answer, answer, answer), 10.0)
@@ -289,14 +292,14 @@ def test_an_api_server_that_is_silent(places, tmp_path, monkeypatch, answer):
         found, "The connection to the server 127.0.0.1:6443 was refused"
     )
     assert set(found.values()) == {None}
-    # Everything else would wait for as long.
+    # Each further request would wait for the same timeout.
     assert len((tmp_path / "asked").read_text(encoding="utf-8").splitlines()) == 1
 
 
 @pytest.mark.parametrize(
     "answer", ['{"items": [1]}', "[1]", '{"items": [{"metadata": {}}]}', '"x"']
 )
-def test_an_answer_of_another_form_is_no_answer(places, answer):
+def test_malformed_response_is_reported(places, answer):
     version = json.dumps(VERSION)
     found = kubernetes.collect(places(version, answer, answer, networkpolicies=answer), 10.0)
 
@@ -306,7 +309,7 @@ def test_an_answer_of_another_form_is_no_answer(places, answer):
     assert found["errors"] == dict.fromkeys(nothing, "the response has an unexpected format")
 
 
-def test_nothing_is_installed(tmp_path):
+def test_missing_kubectl_and_kubeconfig_are_reported(tmp_path):
     there = kubernetes.Places(str(tmp_path / "kubectl"), str(tmp_path / "admin.conf"))
 
     found = kubernetes.collect(there, 10.0)
@@ -317,7 +320,7 @@ def test_nothing_is_installed(tmp_path):
 
 
 def of(kind, name, pod, deleted=False):
-    """The pod with its controller."""
+    """Add a controller to the pod's ownerReferences, and return the pod."""
     owner = {"apiVersion": "apps/v1", "kind": kind, "name": name, "uid": "u", "controller": True}
     pod["metadata"]["ownerReferences"] = [{**owner, "controller": False, "name": "x"}, owner]
     if deleted:
@@ -337,30 +340,30 @@ def well(name, **more):
 @pytest.mark.parametrize(
     ("pods", "not_well"),
     [
-        # Another pod of the same Deployment, after a change to it or not; whether it is well is told of that one.
+        # The Deployment has a replacement pod, in the same or a new ReplicaSet. Only the replacement's health counts.
         ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "coredns-1a", well("b"))], {}),
         ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "coredns-2b", well("b"))], {}),
         ([of("ReplicaSet", "coredns-1a", failed("a")),
           of("ReplicaSet", "coredns-1a", pod("b", containers=[CRASHING]))], {"b": "CrashLoopBackOff"}),
-        # None of it is left.
+        # The Deployment has no running pod left.
         ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "metrics-1a", well("b"))],
          {"a": "Terminated"}),
         ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "coredns-1a", pod("b", "Succeeded"))],
          {"a": "Terminated"}),
         ([of("ReplicaSet", "coredns-1a", well("a"), deleted=True)], {"a": "Terminating"}),
         ([of("ReplicaSet", "coredns-1a", well("a"), deleted=True), of("ReplicaSet", "coredns-1a", well("b"))], {}),
-        # A DaemonSet has one for each node.
+        # A DaemonSet needs a replacement on the same node.
         ([of("DaemonSet", "kube-proxy", failed("a")), of("DaemonSet", "kube-proxy", well("b"))], {}),
         ([of("DaemonSet", "kube-proxy", failed("a")), of("DaemonSet", "kube-proxy", well("b", node="n2"))],
          {"a": "Terminated"}),
         ([of("Job", "certs", failed("a"))], {}),
-        # A static pod, and one that somebody made by hand.
+        # A static pod, and a pod without a controller.
         ([of("Node", "n1", failed("a")), of("Node", "n1", well("b"))], {"a": "Terminated"}),
         ([failed("a"), well("b")], {"a": "Terminated"}),
         ([of("Node", "n1", pod("a", containers=[CRASHING]), deleted=True)], {}),
     ],
 )  # fmt: skip
-def test_a_pod_that_was_replaced_is_no_finding(pods, not_well):
+def test_failed_pod_is_ignored_if_it_was_replaced(pods, not_well):
     found = pods_of({"items": pods}, NOW)
 
     assert {each["name"]: each["state"] for each in found["not_well"]} == not_well
@@ -382,16 +385,16 @@ SOON = calendar.timegm((2026, 11, 30, 1, 0, 20))
     ("changes", "now", "state"),
     [
         ({}, SOON, "keeps crashing, restarted 5 times"),
-        # Right after an installation.
+        # A few restarts are normal right after an installation.
         ({"restartCount": 2}, SOON, ""),
-        # It has been well for a while.
+        # The container has been running for long enough.
         ({}, SOON + 60, ""),
-        # A host that was rebooted.
+        # The previous container ran for a long time, as before a reboot.
         ({"lastState": {"terminated": {**ENDED, "startedAt": "2026-11-29T00:00:00Z"}}}, SOON, ""),
         ({"lastState": {}}, SOON, ""),
     ],
 )  # fmt: skip
-def test_a_container_that_is_well_only_between_two_ends(changes, now, state):
+def test_container_that_is_ready_only_between_crashes_is_reported(changes, now, state):
     found = pods_of({"items": [pod("a", containers=[{**LOOP, **changes}])]}, now)["not_well"]
 
     assert [(each["state"], each["why"]) for each in found] == (
@@ -400,7 +403,7 @@ def test_a_container_that_is_well_only_between_two_ends(changes, now, state):
 
 
 @pytest.mark.parametrize(("sandbox", "loops"), [("58:55", False), ("50:00", True), ("59:50", True)])
-def test_a_failure_right_after_a_reboot_is_no_loop_but_a_replaced_sandbox_is(sandbox, loops):
+def test_crash_loop_is_ignored_after_a_reboot_but_not_a_sandbox_replacement(sandbox, loops):
     started = {
         "type": "PodReadyToStartContainers",
         "lastTransitionTime": f"2026-11-30T00:{sandbox}Z",
@@ -434,7 +437,7 @@ def waiting_for(reason):
         (pod("a", "Pending", startTime="soon"), False),
     ],
 )  # fmt: skip
-def test_a_pod_without_an_error_is_starting_for_a_minute(made, is_starting):
+def test_pod_without_an_error_counts_as_starting_for_a_minute(made, is_starting):
     marks = [
         pods_of({"items": [keep_pod(made)]}, now)["not_well"][0].get("starting", False)
         for now in (SOON, SOON + 60)
@@ -442,7 +445,7 @@ def test_a_pod_without_an_error_is_starting_for_a_minute(made, is_starting):
     assert marks == [is_starting, False]
 
 
-def test_pods_of_the_dns():
+def test_dns_pods_are_counted_without_terminating_ones():
     def dns(name, ready):
         made = pod(name, containers=[READY], conditions=[{"type": "Ready", "status": ready}])
         made["metadata"]["labels"] = {"k8s-app": "kube-dns"}
@@ -455,7 +458,7 @@ def test_pods_of_the_dns():
     assert found["dns"] == {"count": 2, "ready": 1}
 
 
-def test_pods_that_find_no_node_say_why():
+def test_unschedulable_pod_reports_the_schedulers_reason():
     waits = {"type": "PodScheduled", "status": "False", "message": "0/3 nodes are\navailable"}
     (found,) = pods_of({"items": [pod("a", "Pending", node="", conditions=[waits])]}, NOW)[
         "not_well"
@@ -463,8 +466,8 @@ def test_pods_that_find_no_node_say_why():
     assert found["why"] == "0/3 nodes are available"
 
 
-def test_a_pod_of_a_daemonset_that_is_not_placed_is_its_nodes():
-    """As a real API server has it: the scheduler is told by the node's name."""
+def test_unscheduled_daemonset_pod_is_attributed_to_its_node():
+    """As in a real cluster, the pod's node affinity selects the node by name."""
     term = {"matchFields": [{"key": "metadata.name", "operator": "In", "values": ["n2"]}]}
     required = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
     waits = of("DaemonSet", "kube-proxy", pod("kube-proxy-x", "Pending", node=""))
@@ -477,7 +480,7 @@ def test_a_pod_of_a_daemonset_that_is_not_placed_is_its_nodes():
     assert "SECRET" not in str(kept)
 
 
-def test_what_closes_a_node():
+def test_cordon_and_pod_cidrs_are_read_from_the_node():
     (found,) = nodes_of(
         {
             "items": [
@@ -501,7 +504,7 @@ def test_what_closes_a_node():
     assert found["pod_ranges"] == ["10.233.64.0/24", "fd00::/64"]
 
 
-def test_flannel_has_written_into_one_of_two_nodes():
+def test_flannel_annotation_marks_a_node_as_registered():
     known, new = node("n1", "10.0.0.1"), node("n2", "10.0.0.2")
     known["metadata"]["annotations"] = {"flannel.alpha.coreos.com/kube-subnet-manager": "true"}
     new["metadata"]["annotations"] = {"node.alpha.kubernetes.io/ttl": "0"}
@@ -509,7 +512,7 @@ def test_flannel_has_written_into_one_of_two_nodes():
     assert [each["in_flannel"] for each in found] == [True, False]
 
 
-def test_pods_without_number():
+def test_list_of_unhealthy_pods_is_not_truncated():
     found = pods_of({"items": [pod(f"p{n}", "Pending") for n in range(100)]}, NOW)
 
     assert len(found["not_well"]) == 100
@@ -525,7 +528,7 @@ def test_pods_without_number():
         ([], [], False),
     ],
 )
-def test_what_there_is_to_wait_for(nodes, pods, settled):
+def test_cluster_is_settled_only_if_everything_is_healthy(nodes, pods, settled):
     found = {
         "nodes": nodes_of({"items": nodes}), "pods": pods_of({"items": pods}, NOW), "daemonsets": [],
         "webhooks": {"count": 2, "found": [], "more": 0},
@@ -539,7 +542,7 @@ def test_what_there_is_to_wait_for(nodes, pods, settled):
     in_flannel = [{**each, "in_flannel": True} for each in nodes_of({"items": nodes})]
     assert kubernetes.settled({**found, "nodes": in_flannel}) is settled
     assert kubernetes.settled({**found, "nodes": [*in_flannel, *found["nodes"]]}) is False
-    # One that cannot be listed is no reason to wait.
+    # Webhooks that cannot be listed are no reason to wait.
     assert kubernetes.settled({**found, "webhooks": None}) is settled
 
 
@@ -549,16 +552,16 @@ def test_what_there_is_to_wait_for(nodes, pods, settled):
         ("0/1 nodes are available: 1 node(s) didn't match pod anti-affinity rules. preemption: 0/1 nodes are "
          "available: 1 No preemption victims found for incoming pod.", ["n1"], True),
         ("0/1 nodes are available: 1 node(s) didn't have free ports for the requested pod ports.", ["n1"], True),
-        # It works nowhere.
+        # No replica is ready on any node.
         ("0/1 nodes are available: 1 node(s) didn't match pod anti-affinity rules.", [], False),
-        # Another node could take it.
+        # Another node could run the pod.
         ("0/2 nodes are available: 1 Insufficient cpu, 1 node(s) didn't match pod anti-affinity rules.", ["n1"],
          False),
         ("0/2 nodes are available: 2 node(s) didn't have free ports for the requested pod ports.", ["n1"], False),
     ],
 )  # fmt: skip
-def test_a_second_operator_of_cilium_on_one_node(message, ready_on, is_spare):
-    """Kubespray's cilium_operator_replicas is 2, whatever the number of nodes."""
+def test_pending_spare_cilium_operator_on_a_single_node_is_ignored(message, ready_on, is_spare):
+    """Kubespray's cilium_operator_replicas is 2, regardless of the number of nodes."""
     owner = ("ReplicaSet", "cilium-operator-5f")
     conditions = [{"type": "PodScheduled", "status": "False", "message": message}]
     waits = of(*owner, pod("cilium-operator-5f-b", "Pending", node="", conditions=conditions))

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Members of etcd leave, and API servers are told; the programs are small ones that say what real ones have said."""
+"""Test removing etcd members and updating the API servers' etcd endpoints.
+
+The binaries are mocks that reproduce real output.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +37,7 @@ def ran(folder):
 
 
 def etcdctl(folder, *ids, ill=()):
-    """What etcdctl says of members with these ids, of which some are ill; one is gone when it was removed."""
+    """Return a fake etcdctl script for members with these IDs, of which `ill` are unhealthy."""
     urls = {each: f"https://10.0.1.{each}:2379" for each in ids}
     files = {
         "list": {"members": [{"ID": each, "peerURLs": [urls[each]], "clientURLs": [urls[each]]} for each in ids]},
@@ -49,20 +52,20 @@ def etcdctl(folder, *ids, ill=()):
 esac"""
 
 
-def test_a_member_is_taken_out_where_all_others_are_well(programs, tmp_path):
+def test_member_is_removed_if_all_others_are_healthy(programs, tmp_path):
     folder = programs(etcdctl=etcdctl(tmp_path, 11, 12, 13, ill=(13,)))
     assert members.find("d", folder)
     assert members.remove("d", folder, 5)
     assert "etcdctl --cacert=x member remove d" in ran(tmp_path)
 
 
-def test_a_member_that_is_gone_is_no_failure(programs, tmp_path):
+def test_removing_an_absent_member_is_not_an_error(programs, tmp_path):
     folder = programs(etcdctl=etcdctl(tmp_path, 11, 12))
     assert not members.remove("d", folder, 5)
     assert not (tmp_path / "removed").exists()
 
 
-def test_nobody_leaves_while_another_member_is_ill(programs, tmp_path):
+def test_no_member_is_removed_while_another_is_unhealthy(programs, tmp_path):
     folder = programs(etcdctl=etcdctl(tmp_path, 11, 12, 13, ill=(12,)))
     with pytest.raises(members.MembersError) as caught:
         members.remove("d", folder, 5)
@@ -73,13 +76,13 @@ def test_nobody_leaves_while_another_member_is_ill(programs, tmp_path):
     assert not (tmp_path / "removed").exists()
 
 
-def test_an_etcd_that_says_nothing_loses_nobody(programs):
+def test_no_member_is_removed_if_etcd_does_not_respond(programs):
     folder = programs(etcdctl="echo 'Error: deadline exceeded' >&2; exit 1")
     with pytest.raises(members.MembersError, match="cannot list the members: Error: dead"):
         members.remove("d", folder, 5)
 
 
-def test_a_host_without_etcd(monkeypatch, tmp_path):
+def test_host_without_etcd_is_an_error(monkeypatch, tmp_path):
     monkeypatch.setattr(etcd, "login", lambda _env, _certificates: None)
     with pytest.raises(
         members.MembersError, match=r"Kubespray has not installed etcd on this host"
@@ -87,13 +90,13 @@ def test_a_host_without_etcd(monkeypatch, tmp_path):
         members.find("d", str(tmp_path))
 
 
-# After the manifest has changed, the kubelet starts another pod.
+# After the manifest changes, the kubelet starts a new pod.
 CRICTL = 'grep -q "10.0.1.13" {manifest} && echo new || echo old'
 
 
 @pytest.fixture
 def host(programs, tmp_path):
-    """A function that makes a host of the control plane; returns its places, and the manifest of its API server."""
+    """Return a factory for a control plane host. The factory returns its paths and its API server manifest."""
 
     def make(crictl=CRICTL, **texts):
         manifest = tmp_path / "config" / "manifests" / "kube-apiserver.yaml"
@@ -116,13 +119,13 @@ def test_a_quoted_flag_keeps_its_quotes(host):
     assert not members.tell(places, True, 5)
 
 
-def test_an_api_server_gets_the_members_and_nothing_else(host, tmp_path):
+def test_only_the_etcd_servers_flag_of_the_manifest_changes(host, tmp_path):
     places, manifest = host()
     assert members.tell(places, True, 5)
     old = "https://10.0.1.11:2379,https://10.0.1.12:2379"
     assert manifest.read_text() == MANIFEST.replace(old, NEW)
     assert manifest.stat().st_mode & 0o777 == 0o640
-    # The kubelet would start a copy, too.
+    # No backup file may remain, because the kubelet would start it as another static pod.
     assert [path.name for path in manifest.parent.iterdir()] == [manifest.name]
     config = tmp_path / "config"
     assert ran(tmp_path)[-2:] == [
@@ -146,13 +149,13 @@ def test_an_api_server_gets_the_members_and_nothing_else(host, tmp_path):
         ({"kubeadm": "echo 'no config' >&2; exit 3"}, "kubeadm init phase .* exited with status 3: no config"),
     ],
 )  # fmt: skip
-def test_what_does_not_come_back_is_said(host, texts, why):
+def test_failed_restart_or_config_upload_is_reported(host, texts, why):
     places, _manifest = host(**texts)
     with pytest.raises(members.MembersError, match=why):
         members.tell(places, True, 0)
 
 
-def test_a_host_that_does_not_say_which_etcd_to_use_is_left_alone(host, tmp_path):
+def test_manifest_is_unchanged_if_the_config_lists_no_etcd_endpoints(host, tmp_path):
     places, manifest = host()
     config = tmp_path / "config" / "kubeadm-config.yaml"
     config.write_text("etcd:\n  local: {}\n")

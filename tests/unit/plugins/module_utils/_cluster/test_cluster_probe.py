@@ -17,7 +17,7 @@ ON_NOTHING = {
 
 @pytest.fixture
 def wanted(tmp_path):
-    """A host with none of what Kubespray installs, in the parts that the test names."""
+    """Return a factory for the probe options of an empty host. Keyword arguments enable its roles."""
 
     def make(**parts):
         places = {
@@ -36,7 +36,7 @@ def wanted(tmp_path):
     return make
 
 
-def test_only_what_the_host_has_a_part_in_is_asked(wanted):
+def test_only_the_parts_for_the_hosts_roles_are_collected(wanted):
     found = probe.collect(wanted())
 
     assert tuple(found) == probe.PARTS
@@ -46,7 +46,7 @@ def test_only_what_the_host_has_a_part_in_is_asked(wanted):
     assert found["certificates"]["unreadable"] == []
 
 
-def test_an_empty_host_that_is_to_be_everything_is_not_waited_for(wanted, monkeypatch):
+def test_empty_host_with_all_roles_is_not_waited_for(wanted, monkeypatch):
     monkeypatch.setattr(etcd, "collect", lambda _places, _timeout: {"configured": False})
     monkeypatch.setattr(kubelet, "collect", lambda _places, _name, _timeout: {"login": None})
     monkeypatch.setattr(time, "sleep", lambda _seconds: pytest.fail("it waits"))
@@ -68,7 +68,7 @@ def test_a_kubelet_that_does_not_reach_its_api_server_yet_is_waited_for(wanted, 
     assert probe.collect(wanted(node=True, wait=60.0))["kubelet"] == {"login": {"status": 200}}
 
 
-def test_the_certificates_are_the_hosts_own(wanted, tmp_path):
+def test_only_the_hosts_own_etcd_certificates_are_read(wanted, tmp_path):
     folder = tmp_path / "etcd_cert_dir"
     folder.mkdir()
     for name in (
@@ -89,7 +89,7 @@ def test_the_certificates_are_the_hosts_own(wanted, tmp_path):
     ]
 
 
-def test_settle_asks_until_it_is_settled(monkeypatch):
+def test_settle_polls_until_the_condition_holds(monkeypatch):
     slept: list[float] = []
     monkeypatch.setattr(time, "sleep", slept.append)
     answers = iter([1, 2, 3, 4])
@@ -98,7 +98,7 @@ def test_settle_asks_until_it_is_settled(monkeypatch):
     assert slept == [3.0, 3.0]
 
 
-def test_settle_is_bounded_and_returns_what_there_is(monkeypatch):
+def test_settle_returns_the_last_result_on_timeout(monkeypatch):
     clock = [0.0]
     monkeypatch.setattr(time, "monotonic", lambda: clock[0])
     monkeypatch.setattr(time, "sleep", lambda seconds: clock.__setitem__(0, clock[0] + seconds))

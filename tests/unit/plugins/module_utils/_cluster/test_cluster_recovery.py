@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""No data is lost where a recovery of etcd cannot go on. The programs are stand-ins: tests/e2e has the real ones."""
+"""Test that a failed etcd recovery loses no data. The binaries are mocks; tests/e2e uses the real ones."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ OLD = "/registry/old"
 
 @pytest.fixture
 def member(programs, tmp_path):
-    """A function that makes one of two members, with data, and with these programs."""
+    """Return a factory for a member of a two-member cluster, with data and the given fake binaries."""
     (tmp_path / "data/member/snap").mkdir(parents=True)
     (tmp_path / "data/member/snap/db").write_text(OLD)
     (tmp_path / "ca.pem").write_text("ours")
@@ -50,7 +50,7 @@ def archive(folder, authority):
 
 
 def databases(folder):
-    """What each folder in the data folder holds, by its name without the time."""
+    """Return the database of each directory in the data directory, by name without the timestamp."""
     return {
         each.name.partition("-")[0]: (each / "snap/db").read_text()
         for each in (folder / "data").iterdir()
@@ -64,7 +64,7 @@ def refusal(made, source, folder):
     return str(caught.value)
 
 
-def test_what_was_there_stays_beside_what_is_restored(member, tmp_path, monkeypatch):
+def test_old_data_is_kept_next_to_the_restored_data(member, tmp_path, monkeypatch):
     monkeypatch.setattr(recovery.time, "time", lambda: 1_800_000_000)
     no_alarms = """case "$*" in *"alarm list") echo '{"header": {}}';; *) false;; esac"""
     member(etcdctl=no_alarms).restore(archive(tmp_path, "ours"))
@@ -78,7 +78,7 @@ def test_the_snapshot_of_an_earlier_cluster_is_refused(member, tmp_path):
     )
 
 
-def test_a_snapshot_that_was_cut_off_is_refused(member, tmp_path):
+def test_truncated_snapshot_is_refused(member, tmp_path):
     path = archive(tmp_path, "ours")
     with open(path, "r+b") as file:
         file.truncate(100)
@@ -99,7 +99,7 @@ def test_the_check_refuses_without_running_a_command(member, tmp_path, fingerpri
     assert not (tmp_path / "ran").exists()
 
 
-def test_no_second_etcd_starts_beside_one_that_runs(member, tmp_path):
+def test_restore_is_refused_while_an_old_member_is_running(member, tmp_path):
     made = member(etcdctl="""echo '[{"Endpoint": "https://b:2379"}]'""")
     with pytest.raises(recovery.RecoveryError):
         made.empty()
@@ -108,12 +108,12 @@ def test_no_second_etcd_starts_beside_one_that_runs(member, tmp_path):
     )
 
 
-def test_a_full_disk_leaves_the_data_in_its_place(member, tmp_path):
+def test_full_disk_leaves_the_data_in_place(member, tmp_path):
     made = member(etcdutl=f"{STATUS}echo no space left >&2; false")
     assert refusal(made, None, tmp_path) == "etcdutl exited with status 1: no space left"
 
 
-def test_a_member_keeps_its_data_where_the_others_do_not_answer(member, tmp_path):
+def test_member_keeps_its_data_if_the_others_do_not_respond(member, tmp_path):
     with pytest.raises(recovery.RecoveryError, match="the other etcd members do not respond: "):
         member(timeout=0).leave()
     assert databases(tmp_path) == {"member": OLD}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Certificates that end soon are renewed; the programs are small ones that write down how they were called."""
+"""Test the renewal of certificates that expire soon. The binaries are mocks that log their arguments."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ MANIFEST = """\
     - --advertise-address=10.0.1.11
     - --secure-port=6443
 """
-# Each writes down its arguments. What kubeadm prints for an authority that is elsewhere is from its source.
+# Bodies of the fake binaries. The message about an external CA is taken from kubeadm's source.
 KUBEADM = "for each in {ssl}/apiserver.crt {config}/admin.conf; do cp {new} $each; done"
 KUBELET = "cp {new} {pki}/kubelet.crt"
 EXTERNAL = (
@@ -29,7 +29,7 @@ EXTERNAL = (
 
 @pytest.fixture(scope="module")
 def pems(tmp_path_factory):
-    """A certificate of ten days, and one of a hundred."""
+    """Two certificates, valid for 10 and 100 days."""
     folder = tmp_path_factory.mktemp("openssl")
     made = {}
     for days in (10, 100):
@@ -44,7 +44,7 @@ def pems(tmp_path_factory):
 
 @pytest.fixture
 def host(tmp_path, pems, monkeypatch):
-    """A function that makes a control plane host whose certificates end in ten days; returns its places."""
+    """Return a factory for a control plane host whose certificates expire in ten days."""
 
     def make(kubeadm=KUBEADM, kubectl="true", crictl="echo a b", systemctl=KUBELET):
         folders = {name: tmp_path / name for name in ("bin", "config", "ssl", "pki")}
@@ -80,7 +80,7 @@ def ran(folder: Path) -> list[str]:
     return (folder / "ran").read_text().splitlines()
 
 
-def test_all_are_renewed_and_what_reads_them_starts_again(host, tmp_path, pems):
+def test_certificates_are_renewed_and_their_components_restart(host, tmp_path, pems):
     places = host()
 
     found = renewal.renew(places, 30, 5)
@@ -102,24 +102,24 @@ def test_all_are_renewed_and_what_reads_them_starts_again(host, tmp_path, pems):
         f"kubectl --kubeconfig={tmp_path}/config/admin.conf --server=https://10.0.1.11:6443 --request-timeout=5s get "
         "--raw /readyz",
     ]
-    # The kubelet makes none where a key is left.
+    # The kubelet generates no new certificate while the old key exists.
     assert not (tmp_path / "pki" / "kubelet.key").exists()
     assert (tmp_path / "login").read_text() == pems[100].read_text()
 
-    # Again there is nothing to do, except to see that the API server is back.
+    # A second run only checks that the API server is ready.
     (tmp_path / "ran").unlink()
     assert renewal.renew(places, 30, 5) == []
     assert [line.split()[0] for line in ran(tmp_path)] == ["kubectl"]
 
 
-def test_a_kubeconfig_of_roots_own_is_left_alone(host, tmp_path):
+def test_custom_kubeconfig_of_root_is_not_replaced(host, tmp_path):
     places = host()
     (tmp_path / "login").write_text("several clusters")
     renewal.renew(places, 30, 5)
     assert (tmp_path / "login").read_text() == "several clusters"
 
 
-def test_nothing_restarts_where_the_authority_is_elsewhere(host, tmp_path):
+def test_nothing_restarts_with_an_external_ca(host, tmp_path):
     places = host(kubeadm=EXTERNAL)
     with pytest.raises(renewal.RenewalError) as caught:
         renewal.renew(places, 30, 5)
@@ -141,16 +141,16 @@ def test_nothing_restarts_where_the_authority_is_elsewhere(host, tmp_path):
          r"'.*kubeadm certs renew all .*' exited with status 3: no config"),
     ],
 )  # fmt: skip
-def test_what_does_not_come_back_is_said(host, given, why):
+def test_failed_renewal_or_restart_is_reported(host, given, why):
     places = host(**given)
     with pytest.raises(renewal.RenewalError, match=why):
         renewal.renew(places, 30, 0)
 
 
-def test_ended_members_of_kubeadms_etcd_are_renewed_before_any_api_server_can_answer(
+def test_expired_kubeadm_etcd_is_renewed_without_waiting_for_the_api_server(
     host, tmp_path, pems, monkeypatch
 ):
-    """Each needs the others, and the playbook goes on to them only where this one does not fail."""
+    """etcd needs the other members for quorum, and the playbook renews them only if this host succeeds."""
     places = host(kubectl="exit 1")
     (tmp_path / "config" / "manifests" / "etcd.yaml").touch()
     with pytest.raises(renewal.RenewalError, match="does not respond"):
@@ -159,13 +159,13 @@ def test_ended_members_of_kubeadms_etcd_are_renewed_before_any_api_server_can_an
     monkeypatch.setattr(time, "time", lambda: later)
     assert len(renewal.renew(places, 30, 0)) == 3
 
-    # That of the kubelet alone keeps no member from another.
+    # An expired kubelet certificate alone does not break etcd, so the API server must respond.
     (tmp_path / "pki" / "kubelet.crt").write_text(pems[10].read_text())
     with pytest.raises(renewal.RenewalError, match="does not respond"):
         renewal.renew(places, 30, 0)
 
 
-def test_nothing_is_renewed_where_what_reads_it_cannot_be_restarted(host, tmp_path):
+def test_nothing_is_renewed_if_the_components_cannot_be_restarted(host, tmp_path):
     places = host(crictl="exit 1")
     with pytest.raises(renewal.RenewalError, match=r"crictl pods .* exited with status 1"):
         renewal.renew(places, 30, 5)
@@ -179,8 +179,8 @@ def test_a_worker_has_no_api_server_to_wait_for(host, tmp_path):
     assert not (tmp_path / "ran").exists()
 
 
-def test_what_was_renewed_is_put_to_use_beside_what_could_not_be(host, tmp_path, pems):
-    """The next run would find only the others near their end, and fail at them again."""
+def test_renewed_certificates_take_effect_even_if_others_fail(host, tmp_path, pems):
+    """The next run would see only the remaining certificates as expiring, and fail on them again."""
     places = host(kubeadm=f"cp {{new}} {{config}}/admin.conf; {EXTERNAL}")
     with pytest.raises(
         renewal.RenewalError,
@@ -191,8 +191,8 @@ def test_what_was_renewed_is_put_to_use_beside_what_could_not_be(host, tmp_path,
     assert (tmp_path / "login").read_text() == pems[100].read_text()
 
 
-def test_roots_copy_of_an_earlier_login_is_known(host, tmp_path, pems):
-    """Of a run that kubeadm has ended halfway, say."""
+def test_roots_copy_of_an_older_admin_conf_is_replaced(host, tmp_path, pems):
+    """Such a copy can remain if kubeadm failed halfway through an earlier renewal."""
     places = host()
     for path, data in (("login", "b2xk"), ("config/admin.conf", "bmV3")):
         (tmp_path / path).write_text(
@@ -202,28 +202,28 @@ def test_roots_copy_of_an_earlier_login_is_known(host, tmp_path, pems):
     assert (tmp_path / "login").read_text() == pems[100].read_text()
 
 
-def test_no_api_server_is_stopped_that_no_kubelet_would_start_again(host, tmp_path):
+def test_api_server_is_not_stopped_if_the_kubelet_is_not_running(host, tmp_path):
     places = host(systemctl="echo activating; exit 3")
     with pytest.raises(renewal.RenewalError, match=r"^the kubelet is not running, so the API"):
         renewal.renew(places, 30, 5)
     assert ran(tmp_path) == ["systemctl is-active kubelet"]
 
 
-# The first time none is stopped that is called b.
+# A fake crictl whose first `rmp` call fails to stop the pod b.
 SLOW = """\
 if [ $1 = rmp ]; then mkdir {ssl}/tried 2>/dev/null && echo deadline >&2 && exit 1; exit 0; fi
 if [ -d {ssl}/tried ]; then echo b new; else echo a b; fi"""
 
 
 def test_a_pod_that_did_not_stop_is_stopped_again(host, tmp_path):
-    """No later run would do it: for that one nothing ends soon."""
+    """A later run would not restart the pod, because no certificate expires soon by then."""
     renewal.renew(host(crictl=SLOW), 30, 5)
     assert [line for line in ran(tmp_path) if "rmp" in line] == [
         "crictl rmp -f a b", "crictl rmp -f b"
     ]  # fmt: skip
 
 
-def test_what_still_has_the_old_certificates_is_said_with_what_to_do(host, tmp_path):
+def test_pods_that_keep_old_certificates_are_reported_with_a_fix(host, tmp_path):
     places = host(crictl="if [ $1 = rmp ]; then echo deadline >&2; exit 1; fi; echo a b")
     with pytest.raises(renewal.RenewalError) as caught:
         renewal.renew(places, 30, 0)
@@ -235,15 +235,17 @@ def test_what_still_has_the_old_certificates_is_said_with_what_to_do(host, tmp_p
     )
 
 
-def test_a_kubelet_with_a_signed_certificate_makes_none(host, tmp_path):
-    """Where kubelet_rotate_server_certificates was set later, the old kubelet.crt is still there."""
+def test_kubelet_with_a_rotated_serving_certificate_needs_no_self_signed_one(host, tmp_path):
+    """If kubelet_rotate_server_certificates was enabled later, the old kubelet.crt still exists."""
     places = host(systemctl="true")
     (tmp_path / "pki" / "kubelet-server-current.pem").touch()
     assert str(tmp_path / "pki" / "kubelet.crt") in renewal.renew(places, 30, 0)
     assert renewal.ending(places, 30) == {}
 
 
-def test_a_kubelet_gets_a_new_login_behind_its_link(host, tmp_path, pems, monkeypatch):
+def test_expired_kubelet_client_certificate_is_replaced_behind_its_symlink(
+    host, tmp_path, pems, monkeypatch
+):
     places = host()
     current, file = tmp_path / "pki" / "kubelet-client-current.pem", tmp_path / "pki" / "old.pem"
     file.touch(0o600)

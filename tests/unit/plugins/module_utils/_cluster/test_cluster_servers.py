@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real sockets on this machine stand for webhooks, API servers and registries."""
+"""Test the probes of webhooks, API servers and registries against real local sockets."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host import clients, 
 
 
 class Server:
-    """Answers every GET with one status and text, and keeps what it was asked."""
+    """An HTTP server that answers every GET with one status and body, and records the requests."""
 
     def __init__(self, certificate=None):
         self.status, self.text, self.delay = 200, "{}", 0
@@ -63,7 +63,7 @@ class Server:
 
 @pytest.fixture(scope="module")
 def certificate(tmp_path_factory):
-    """Of localhost and of a Service, signed by itself."""
+    """A self-signed certificate for localhost and a Service name."""
     folder = tmp_path_factory.mktemp("tls")
     pem, key = folder / "tls.crt", folder / "tls.key"
     subprocess.run(
@@ -113,7 +113,7 @@ def silent(client, service=lambda _namespace, _name: None, policy="Fail"):
 BY_SERVICE = {"service": {"namespace": "guard", "name": "hook"}}
 
 
-def test_a_webhook_whose_service_is_gone():
+def test_webhook_without_its_service_is_reported():
     assert silent(BY_SERVICE) == {
         "count": 1,
         "found": [
@@ -129,24 +129,24 @@ def test_a_webhook_whose_service_is_gone():
     }
 
 
-def test_a_webhook_that_may_fail_is_not_asked():
+def test_webhook_with_failure_policy_ignore_is_not_probed():
     assert silent(BY_SERVICE, policy="Ignore") == {"count": 0, "found": [], "more": 0}
 
 
-def test_a_webhook_that_answers(secure, certificate):
+def test_responding_webhook_is_not_reported(secure, certificate):
     client = {
         "service": {**BY_SERVICE["service"], "port": secure.port},
         "caBundle": bundle(certificate),
     }
     there = {"spec": {"clusterIP": "127.0.0.1"}}
     assert silent(client, lambda _namespace, _name: there)["found"] == []
-    # Without an address of its own it is asked elsewhere.
+    # A headless Service has no cluster IP to probe.
     assert silent(client, lambda _namespace, _name: {"spec": {"clusterIP": "None"}})["found"] == []
     client = {"url": f"https://localhost:{secure.port}/secret", "caBundle": bundle(certificate)}
     assert silent(client)["found"] == []
 
 
-def test_a_webhook_that_does_not_answer_as_it_must(secure, certificate):
+def test_unreachable_or_untrusted_webhook_is_reported(secure, certificate):
     client = {"url": f"https://localhost:{closed_port()}/secret", "caBundle": bundle(certificate)}
     (found,) = silent(client)["found"]
     assert found["error"] == "Connection refused"
@@ -168,7 +168,7 @@ def test_a_webhook_that_does_not_answer_as_it_must(secure, certificate):
 
 @pytest.fixture
 def issued(tmp_path):
-    """A server whose certificate is of an authority that a company's own has signed; and that authority."""
+    """A server whose certificate is signed by an intermediate CA, and the certificate of that CA."""
     alternative = "subjectAltName=DNS:localhost"
     signed: tuple[tuple[str, str, list[str]], ...] = (
         ("root", "CA:TRUE", []), ("issuer", "CA:TRUE", ["-CA", "root.crt", "-CAkey", "root.key"]),
@@ -186,7 +186,7 @@ def issued(tmp_path):
     server.stop()
 
 
-def test_an_authority_that_another_has_signed_is_trusted_as_kubernetes_does(tmp_path, issued):
+def test_intermediate_ca_is_trusted_without_its_root_as_in_kubernetes(tmp_path, issued):
     server, authority = issued
     url = f"https://localhost:{server.port}"
 
@@ -213,13 +213,13 @@ def kubeconfig(tmp_path, server, certificate, **user):
     [
         (200, "{}", True),
         (404, "{}", True),
-        # Of another node: who asks is known.
+        # The client is authenticated, although as another node.
         (403, 'nodes "n1" is forbidden: User "system:node:n9" cannot get', True),
         (403, 'nodes "n1" is forbidden: User "system:anonymous" cannot get', False),
         (401, "Unauthorized", False),
     ],
 )
-def test_a_kubelet_logs_in_with_its_own_kubeconfig(
+def test_kubelet_authenticates_with_its_own_kubeconfig(
     tmp_path, secure, certificate, status, text, known
 ):
     secure.status, secure.text = status, text
@@ -237,7 +237,7 @@ def test_a_kubelet_logs_in_with_its_own_kubeconfig(
     assert secure.asked == [("/api/v1/nodes/n1", None)]
 
 
-def test_keys_and_tokens_in_the_kubeconfig_itself(tmp_path, secure, certificate):
+def test_embedded_keys_and_tokens_are_used_but_not_returned(tmp_path, secure, certificate):
     data = {
         f"client-{part}-data": base64.b64encode(Path(path).read_bytes()).decode()
         for part, path in zip(("certificate", "key"), certificate)
@@ -267,7 +267,7 @@ def test_keys_and_tokens_in_the_kubeconfig_itself(tmp_path, secure, certificate)
         ({}, "https://127.0.0.2:{port}", None),
     ],
 )
-def test_a_kubeconfig_that_leads_nowhere(tmp_path, secure, certificate, user, server, error):
+def test_unusable_kubeconfig_is_reported(tmp_path, secure, certificate, user, server, error):
     path = kubeconfig(
         tmp_path, server.format(port=secure.port, closed=closed_port()), certificate, **user
     )
@@ -281,7 +281,7 @@ def test_a_kubeconfig_that_leads_nowhere(tmp_path, secure, certificate, user, se
         assert found["error"] == error
 
 
-def test_no_kubeconfig(tmp_path):
+def test_missing_kubeconfig_has_no_result(tmp_path):
     assert kubelet.login(str(tmp_path / "none"), "n1", 1.0) is None
 
 
@@ -301,7 +301,7 @@ LINKS = [
 ]  # fmt: skip
 
 
-def test_the_range_that_flannel_has(tmp_path):
+def test_flannel_subnets_are_read_from_subnet_env(tmp_path):
     path = tmp_path / "subnet.env"
     path.write_text(
         "FLANNEL_NETWORK=10.233.64.0/18\nFLANNEL_SUBNET=10.233.66.1/24\nFLANNEL_IPV6_SUBNET=fd00::1/64\n",
@@ -314,7 +314,7 @@ def test_the_range_that_flannel_has(tmp_path):
     assert kubelet.flannel(str(tmp_path / "none")) == []
 
 
-def test_the_host_as_a_node(tmp_path, monkeypatch, plain):
+def test_kubelet_state_health_and_bridges_are_collected(tmp_path, monkeypatch, plain):
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
     program(tmp_path, "ip", f"echo '{json.dumps(LINKS)}'")
     program(
@@ -352,7 +352,7 @@ def test_the_host_as_a_node(tmp_path, monkeypatch, plain):
         None,
         "E1130 09:00:00 it fails",
     )
-    # As kubelet_healthz_bind_address may have it.
+    # kubelet_healthz_bind_address can select another address.
     config.write_text(
         f'healthzPort: {plain.port}\nhealthzBindAddress: "127.0.0.2"\n', encoding="utf-8"
     )
@@ -365,7 +365,7 @@ def test_the_host_as_a_node(tmp_path, monkeypatch, plain):
     assert kubelet.collect(places, "n1", 5.0)["health"] == "Connection refused"
 
 
-def test_services_that_are_masked_or_not_there(tmp_path, monkeypatch):
+def test_masked_and_missing_services_are_distinguished(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
     program(tmp_path, "systemctl", "echo LoadState=masked; echo ActiveState=inactive")
     assert service.state("kubelet.service", 5.0) == "masked"
@@ -388,7 +388,7 @@ server = "https://example.org"
 """
 
 
-def test_the_servers_in_a_hosts_toml():
+def test_pull_servers_are_read_from_hosts_toml():
     assert registries.read(HOSTS_TOML.format(mirror="http://10.0.0.9:5000")) == [
         ("http://10.0.0.9:5000/v2/", False),
         ("https://example.org/v2/", True),
@@ -405,7 +405,7 @@ def test_the_servers_in_a_hosts_toml():
     assert registries.read("") == []
 
 
-def test_only_registries_that_are_configured_and_used_are_asked(tmp_path, plain, monkeypatch):
+def test_only_registries_that_are_configured_and_used_are_probed(tmp_path, plain, monkeypatch):
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
     program(tmp_path, "systemctl", "exit 1")
     name = f"127.0.0.1:{plain.port}"
@@ -443,7 +443,7 @@ def test_only_registries_that_are_configured_and_used_are_asked(tmp_path, plain,
     assert registries.collect(str(tmp_path / "none"), crictl, 5.0) is None
 
 
-def test_a_slow_server_has_more_time_than_get_url_gives(plain, monkeypatch):
+def test_slow_server_gets_more_time_than_the_get_url_timeout(plain, monkeypatch):
     monkeypatch.setattr(registries, "_SECONDS", 0.2)
     monkeypatch.setattr(web, "GET_URL_SECONDS", 0.2)
     monkeypatch.setattr(web, "response_deadlines", [0.0])
@@ -454,7 +454,7 @@ def test_a_slow_server_has_more_time_than_get_url_gives(plain, monkeypatch):
     assert clients.chart({"client": "helm", "url": url}, {}, 0.2) == {}
 
 
-def test_a_proxy_of_containerd(tmp_path, monkeypatch):
+def test_containerd_proxy_is_read_from_its_unit(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
     program(
         tmp_path, "systemctl", "echo 'Environment=HTTP_PROXY=http://p:3128 \"NO_PROXY=a,b\" X=1'"
@@ -473,7 +473,7 @@ def test_a_proxy_of_containerd(tmp_path, monkeypatch):
         (["I1130 09:00:02 Shutting down"], None),
     ],
 )  # fmt: skip
-def test_last_words(tmp_path, lines, words):
+def test_last_error_is_extracted_from_the_pod_log(tmp_path, lines, words):
     folder = tmp_path / "kube-system_kube-apiserver-n1_uid" / "kube-apiserver"
     folder.mkdir(parents=True)
     text = "".join(f"2026-11-30T09:00:00.1Z stderr F {line}\n" for line in lines)
@@ -483,8 +483,8 @@ def test_last_words(tmp_path, lines, words):
     assert static_pod.last_words("kube-scheduler", str(tmp_path)) is None
 
 
-def test_last_words_in_a_log_of_docker(tmp_path):
-    """What cri-dockerd has in /var/log/pods leads to Docker's own file."""
+def test_last_error_is_extracted_from_a_docker_json_log(tmp_path):
+    """With cri-dockerd, the file in /var/log/pods links to Docker's own JSON log."""
     folder = tmp_path / "kube-system_kube-apiserver-n1_uid" / "kube-apiserver"
     folder.mkdir(parents=True)
     lines = ["I1130 09:00:00 fine\n", "Error: unknown flag: --x\n", "Usage:\n"]

@@ -102,23 +102,23 @@ HTTPS_PROXY=http://me:abc@proxy:3128
         ("net.ipv4.ip_forward=1\n", {"net.ipv4.ip_forward": "1"}),
     ],
 )
-def test_the_settings_of_a_file_without_its_secrets(content, found):
+def test_settings_are_parsed_with_secrets_masked(content, found):
     assert settings.settings(content) == found
 
 
 @pytest.mark.parametrize("name", ["--token", "bgp_password", "--oidc-client-secret"])
-def test_what_is_named_like_a_secret_is_not_returned(name):
+def test_value_with_a_secret_like_name_is_masked(name):
     assert settings.settings(f"{name}=abc") == {name: "(not shown)"}
     assert settings.settings(f'ARGS="--v=2 {name}=abc"') == {"ARGS": "(not shown)"}
 
 
-def test_a_long_value_that_changes_at_its_end_is_another():
+def test_shortened_long_values_still_differ_if_only_their_ends_do():
     one, other = (settings.settings(f"a={'x' * 5000}{end}")["a"] for end in "12")
 
     assert one != other and len(one) < 400
 
 
-def test_a_program_that_does_not_answer_has_no_version(tmp_path):
+def test_failing_binary_has_an_empty_version(tmp_path):
     for name, code in (("kubelet", 0), ("runc", 1)):
         program = tmp_path / name
         program.write_text(f"#!/bin/sh\necho {name} 1\nexit {code}\n")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A snapshot is kept only if it comes back; the programs are small ones that say what etcd's say."""
+"""Test that a snapshot is kept only if a test restore succeeds. The etcd binaries are mocks."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive, etcd, snapshot
 
-# What etcd's own print: seen with etcd 3.6.10.
+# The output format is that of etcd 3.6.10.
 ETCDCTL = """\
 #!/bin/sh
 case "$*" in
@@ -34,7 +34,7 @@ def save(folder, programs):
 
 @pytest.fixture
 def host(tmp_path):
-    """A function that puts the programs there; returns the folder of the snapshot, and that of the programs."""
+    """Return a function that installs the fake binaries, and returns the snapshot and binary directories."""
     (tmp_path / "elsewhere").mkdir()
     (tmp_path / "ssl").symlink_to("elsewhere")
     (tmp_path / "ssl/ca.pem").write_text("x")
@@ -94,7 +94,7 @@ def test_an_etcd_that_still_reads_its_database_is_waited_for(host, tmp_path):
         ),
     ],
 )
-def test_what_cannot_be_relied_on_is_none(host, given, why):
+def test_failed_or_incomplete_snapshot_is_not_kept(host, given, why):
     folder, programs = host(**given)
     with pytest.raises(snapshot.SnapshotError) as caught:
         save(folder, programs)
@@ -102,7 +102,7 @@ def test_what_cannot_be_relied_on_is_none(host, given, why):
     assert not (folder / "etcd.tar.gz").exists()
 
 
-def test_the_disk_of_etcd_is_not_filled(host, tmp_path, monkeypatch):
+def test_snapshot_is_refused_without_enough_disk_space(host, tmp_path, monkeypatch):
     folder, programs = host()
     database = tmp_path / "data" / "member" / "snap" / "db"
     database.parent.mkdir(parents=True)
@@ -116,6 +116,6 @@ def test_the_disk_of_etcd_is_not_filled(host, tmp_path, monkeypatch):
     assert not list(folder.iterdir())
 
 
-def test_a_host_without_etcd(tmp_path):
+def test_host_without_etcd_is_an_error(tmp_path):
     with pytest.raises(snapshot.SnapshotError, match="this host is not an etcd member"):
         save(tmp_path, tmp_path / "bin")

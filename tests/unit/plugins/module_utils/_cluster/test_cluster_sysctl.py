@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import sysctl
 
-# As Kubespray's tasks and an administrator write it.
+# A file with the syntax that Kubespray and administrators use.
 TEXT = """\
 # kept by hand
 ; this too
@@ -25,7 +25,7 @@ kernel.core_pattern =
 """
 
 
-def test_the_last_line_of_a_key_counts():
+def test_last_line_of_a_key_wins():
     assert sysctl.settings(TEXT) == {
         "net/ipv4/ip_forward": "1",
         "kernel/panic": "10",
@@ -37,7 +37,7 @@ def test_the_last_line_of_a_key_counts():
     }
 
 
-def test_what_was_written_and_never_loaded(tmp_path):
+def test_values_that_differ_from_the_running_kernel_are_reported(tmp_path):
     file = tmp_path / "99-sysctl.conf"
     file.write_text(
         "net.ipv4.ip_forward=1\nkernel.panic=10\nnet.ipv4.range = 1 2\nnet.bridge.x=1\n",
@@ -60,12 +60,12 @@ def test_what_was_written_and_never_loaded(tmp_path):
     }
 
 
-def test_what_the_kernel_writes_in_its_own_way_or_not_at_all(tmp_path):
-    """As Kubespray's additional_sysctl may have them."""
+def test_reordered_and_write_only_values_are_not_reported(tmp_path):
+    """Kubespray's additional_sysctl can set such keys."""
     file = tmp_path / "99-sysctl.conf"
     file.write_text("net.ports=30000-32767,10250\nnet.flush=1\n", encoding="utf-8")
     proc = tmp_path / "proc"
-    # A folder cannot be read either, not even by root.
+    # A directory simulates a write-only key, because even root cannot read it.
     (proc / "net" / "flush").mkdir(parents=True)
     (proc / "net" / "ports").write_text("10250,30000-32767\n", encoding="utf-8")
 
@@ -75,12 +75,12 @@ def test_what_the_kernel_writes_in_its_own_way_or_not_at_all(tmp_path):
     assert found["differ"] == []
 
 
-def test_no_such_file(tmp_path):
+def test_missing_file_has_no_result(tmp_path):
     assert sysctl.collect(str(tmp_path / "none")) is None
     assert sysctl.collect(str(tmp_path)) is None
 
 
-def test_a_file_of_anything_is_listed_in_full_with_short_values(tmp_path):
+def test_garbage_file_is_listed_in_full_with_shortened_values(tmp_path):
     file = tmp_path / "99-sysctl.conf"
     file.write_bytes(
         b"\xff\xfe=\x00\n" + b"".join(b"k%d = %s\n" % (n, b"x" * 500) for n in range(400))

@@ -40,26 +40,26 @@ def lacking(sets, nodes, *owned):
     return {each["name"]: each["missing"] for each in found}
 
 
-def test_every_node_has_its_pod():
+def test_complete_daemonset_is_not_reported():
     assert (
         lacking([daemonset()], [node("n1"), node("n2")], ("kube-proxy", "n1"), ("kube-proxy", "n2"))
         == {}
     )
 
 
-def test_a_label_of_the_kubelets_that_is_just_gone():
-    """For Kubernetes the DaemonSet is complete in that moment: 1 desired, 1 ready."""
+def test_node_that_lost_its_kubelet_labels_still_needs_its_pod():
+    """Kubernetes considers the DaemonSet complete at that moment: 1 desired, 1 ready."""
     assert lacking([daemonset()], [node("n1"), node("n2", {})], ("kube-proxy", "n1")) == {
         "kube-proxy": [{"node": "n2", "excluded": False}]
     }
 
 
-def test_a_node_that_was_excluded_by_its_name():
+def test_node_excluded_by_name_is_reported_for_a_critical_daemonset():
     excludes = {"key": "kubernetes.io/hostname", "operator": "NotIn", "values": ["n2"]}
     sets = [daemonset(affinity=affinity(excludes))]
     missing = {"kube-proxy": [{"node": "n2", "excluded": True}]}
     assert lacking(sets, [node("n1"), node("n2")], ("kube-proxy", "n1")) == missing
-    # What does not serve the node itself may be for some of them.
+    # A DaemonSet that is not node-critical may run on only some nodes.
     sets = [daemonset(critical=False, affinity=affinity(excludes))]
     assert lacking(sets, [node("n1"), node("n2")], ("kube-proxy", "n1")) == {}
     by_field = {"key": "metadata.name", "operator": "NotIn", "values": ["n2"]}
@@ -69,8 +69,8 @@ def test_a_node_that_was_excluded_by_its_name():
     assert lacking(sets, [node("n1"), node("n2")], ("kube-proxy", "n1")) == missing
 
 
-def test_a_daemonset_that_names_its_nodes_is_for_no_other():
-    """Somebody's own, though it is as critical as the system's."""
+def test_daemonset_that_selects_nodes_by_name_is_expected_only_there():
+    """Such a DaemonSet is the user's own, even with the system-node-critical priority class."""
     chosen = {"key": "kubernetes.io/hostname", "operator": "In", "values": ["n1"]}
     by_field = {"key": "metadata.name", "operator": "In", "values": ["n1"]}
     for required in (affinity(chosen), affinity(matchFields=[by_field])):
@@ -95,7 +95,7 @@ def test_a_daemonset_that_names_its_nodes_is_for_no_other():
         ({"key": "gpu", "operator": "Unheard", "values": ["1"]}, False),
     ],
 )
-def test_affinities(expression, is_meant):
+def test_node_affinity_decides_where_a_pod_is_expected(expression, is_meant):
     sets = [daemonset("d", affinity=affinity(expression))]
     assert lacking(sets, [node("n1", {"gpu": "2", OS: "linux"})]) == (
         {"d": [{"node": "n1", "excluded": False}]}
@@ -116,7 +116,7 @@ def test_affinities(expression, is_meant):
         ([{"key": "other", "operator": "Exists"}], False),
     ],
 )
-def test_taints(tolerations, is_meant):
+def test_tolerations_decide_where_a_pod_is_expected(tolerations, is_meant):
     mine = {"key": "mine", "value": "yes", "effect": "NoSchedule"}
     soft = {"key": "soft", "effect": "PreferNoSchedule"}
     pressure = {"key": "node.kubernetes.io/disk-pressure", "effect": "NoSchedule"}
@@ -124,7 +124,7 @@ def test_taints(tolerations, is_meant):
     assert bool(lacking([daemonset(tolerations=tolerations)], [there])) is is_meant
 
 
-def test_another_system_is_not_meant():
+def test_no_pod_is_expected_on_another_operating_system():
     assert lacking([daemonset()], [node("n1", os="windows")]) == {}
 
 
@@ -150,11 +150,11 @@ def budget(name, pods, needed, allowed=0):
     )
 
 
-def test_budgets():
+def test_only_budgets_that_never_allow_a_disruption_are_reported():
     found = policies.budgets(
         {"items": [
             budget("all", 2, 2), budget("one-may", 2, 1, 1), budget("nobody", 0, 0),
-            # Only now, since one of them is not well.
+            # This budget blocks only temporarily, while one of its pods is unhealthy.
             budget("for-now", 3, 2, 0),
             {**budget("new", 2, 2), "status": {}},
         ]}
@@ -186,7 +186,7 @@ def policy(name="deny", **spec):
          None),
         ([policy(podSelector={"matchExpressions": [{"key": "x", "operator": "DoesNotExist"}]})], ["deny"]),
         ([policy(podSelector={"matchExpressions": [{"key": "x", "operator": "Exists"}]})], None),
-        # A second one admits it.
+        # A second policy allows the DNS traffic.
         ([policy(), policy("dns", ingress=[{"ports": [{"protocol": "UDP", "port": 53}]}])], None),
         ([policy(), policy("some", ingress=[{"from": [{"podSelector": {}}]}])], None),
         ([policy(), policy("web", ingress=[{"ports": [{"protocol": "TCP", "port": 53}]}])], ["deny", "web"]),
@@ -197,5 +197,5 @@ def policy(name="deny", **spec):
         ([policy(ingress=[{}])], None),
     ],
 )  # fmt: skip
-def test_policies_before_the_dns(given, refusing):
+def test_network_policies_that_block_dns_are_reported(given, refusing):
     assert policies.dns_policies({"items": given}) == refusing

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The wait for evicted workloads, against a mock API."""
+"""Test the wait for evicted workloads, against a mock API."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ask import As
 
 
 class Api:
-    """db has a pod on the nodes a and b. Each other workload has its own node and namespace."""
+    """A mock API. `db` has a pod on the nodes a and b; each other workload has its own node and namespace."""
 
     def __init__(self, kind="StatefulSet", others=0):
         self.kind, self.wanted, self.requests = kind, 2, 0

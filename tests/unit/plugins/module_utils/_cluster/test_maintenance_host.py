@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The host's side of rolling maintenance. The package managers and kubectl are mocks."""
+"""Test the host side of rolling maintenance. The package managers and kubectl are mocks."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ ATTEMPT = {"grace_period": 5, "timeout": "9s", "retries": 1, "delay": 0, "disabl
         ("boot/vmlinuz-other", 2**40, None),
     ],
 )
-def test_debian(tmp_path, name, booted, expected):
+def test_required_reboot_is_detected_on_debian(tmp_path, name, booted, expected):
     for each in (name, "etc/debian_version", "proc/stat"):
         (tmp_path / each).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / each).write_text(f"btime {booted}\n")
@@ -42,7 +42,7 @@ def test_debian(tmp_path, name, booted, expected):
         (127, "", None),
     ],
 )
-def test_an_error_of_the_package_manager_is_no_answer(
+def test_package_manager_error_leaves_the_reboot_need_unknown(
     tmp_path, monkeypatch, status, printed, expected
 ):
     monkeypatch.setattr(
@@ -57,7 +57,7 @@ def test_held_and_removed_packages_are_not_reported(monkeypatch):
     assert maintenance._unheld() == ["containerd.io"]
 
 
-def test_the_fallback_follows_the_retries():
+def test_drain_fallback_runs_after_the_retries():
     calls = []
 
     def kubectl(argv):

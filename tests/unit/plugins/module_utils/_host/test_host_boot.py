@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Code that goes into another Python through its standard input."""
+"""Test sending a packed program to another Python through its standard input."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def test_a_program_runs_from_memory(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
-def test_what_is_to_be_echoed_comes_back_at_once(tmp_path: Path) -> None:
+def test_echo_bytes_are_returned_immediately(tmp_path: Path) -> None:
     program = boot.pack(SOURCES)
     process = started(tmp_path)
     assert process.stdin and process.stdout
@@ -69,14 +69,14 @@ def test_what_is_to_be_echoed_comes_back_at_once(tmp_path: Path) -> None:
     assert process.wait() == 0
 
 
-def test_one_that_is_told_nothing_more_ends(tmp_path: Path) -> None:
+def test_program_exits_quietly_if_its_input_ends_early(tmp_path: Path) -> None:
     said, complaint = started(tmp_path).communicate(boot.opening(boot.pack(SOURCES), 5) + b"ab")
 
     assert (said, complaint) == (b"ab", b"")
 
 
 @pytest.mark.parametrize("name", ["thing.none", "json.none"])
-def test_what_is_not_there_is_not_found(tmp_path: Path, name: str) -> None:
+def test_missing_module_raises_module_not_found(tmp_path: Path, name: str) -> None:
     program = boot.pack({**SOURCES, "thing.main": f"import {name}\n"})
 
     _said, complaint = started(tmp_path).communicate(
@@ -86,7 +86,7 @@ def test_what_is_not_there_is_not_found(tmp_path: Path, name: str) -> None:
     assert f"ModuleNotFoundError: No module named '{name}'" in complaint.decode()
 
 
-def test_node_probe_as_a_program(tmp_path: Path) -> None:
+def test_node_probe_runs_as_a_packed_program(tmp_path: Path) -> None:
     request = {
         "sudo": {"samples": 1, "timeout": 30.0, "slow_seconds": 2.0},
         "hostname": {"expected": "other", "timeout": 5.0},
@@ -107,7 +107,7 @@ def test_node_probe_as_a_program(tmp_path: Path) -> None:
         "path": sys.executable,
         "version": "{}.{}.{}".format(*sys.version_info),
     }
-    # Measured there, and judged by whoever asked.
+    # The host only measures; the control node evaluates the results.
     assert set(found) == {"python", "measured", "answer"}
     assert found["measured"]["sudo"]["login"]["user"]
     assert found["measured"]["hostname"]["names"]["kernel"] == os.uname().nodename

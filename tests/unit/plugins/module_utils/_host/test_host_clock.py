@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host import clock
         ("sys", [], []),
     ],
 )
-def test_the_services_that_run(tmp_path, monkeypatch, folder, services, found):
+def test_running_time_services_are_found(tmp_path, monkeypatch, folder, services, found):
     monkeypatch.setattr(clock, "_status", lambda: 0x2001)
     for name in services:
         (tmp_path / folder / name).mkdir(parents=True)
@@ -33,13 +33,15 @@ def test_the_services_that_run(tmp_path, monkeypatch, folder, services, found):
 @pytest.mark.parametrize(
     ("status", "synchronised"), [(0x2001, True), (0x2041, False), (None, None)]
 )
-def test_the_kernels_word(tmp_path, monkeypatch, status, synchronised):
+def test_synchronisation_is_read_from_the_kernel_status(
+    tmp_path, monkeypatch, status, synchronised
+):
     monkeypatch.setattr(clock, "_status", lambda: status)
 
     assert clock.collect({}, tmp_path)["synchronised"] is synchronised
 
 
-def test_timesyncds_word_is_enough(tmp_path, monkeypatch):
+def test_timesyncd_flag_file_overrides_the_kernel_status(tmp_path, monkeypatch):
     monkeypatch.setattr(clock, "_status", lambda: 0x2041)
     (tmp_path / "run/systemd/timesync").mkdir(parents=True)
     (tmp_path / "run/systemd/timesync/synchronized").touch()
@@ -47,16 +49,16 @@ def test_timesyncds_word_is_enough(tmp_path, monkeypatch):
     assert clock.collect({}, tmp_path)["synchronised"] is True
 
 
-def test_a_container_does_not_ask_the_kernel(tmp_path, monkeypatch):
+def test_kernel_status_is_ignored_in_a_container(tmp_path, monkeypatch):
     monkeypatch.setattr(clock, "_status", lambda: 0x2041)
     (tmp_path / ".dockerenv").touch()
 
     assert clock.collect({}, tmp_path)["synchronised"] is None
 
 
-def test_the_kernel_can_be_asked_by_everybody():
+def test_kernel_status_is_readable_without_privileges():
     status = clock._status()
 
-    # Flags of which the highest is STA_CLK, 0x8000.
+    # The status is a set of flags, of which the highest is STA_CLK, 0x8000.
     assert status is not None
     assert 0 <= status <= 0xFFFF

@@ -26,7 +26,7 @@ def fail(_wants):
     raise OSError("no such thing" * 50)
 
 
-def test_the_parts_do_not_notice_each_other(monkeypatch):
+def test_failing_or_hanging_collector_does_not_affect_the_others(monkeypatch):
     never = threading.Event()
     parts = {
         "good": Part(lambda wants: {"told": wants["x"]}),
@@ -52,7 +52,7 @@ def test_the_parts_do_not_notice_each_other(monkeypatch):
     }
 
 
-def test_what_measures_comes_last():
+def test_collector_marked_last_runs_after_the_others():
     done: list[str] = []
 
     def quick(_wants):
@@ -67,14 +67,14 @@ def test_what_measures_comes_last():
     assert collect.collect({}, parts)["found"]["disk"] == {"before": ["quick"]}
 
 
-def test_what_is_left_out_is_not_run():
+def test_left_out_collector_is_not_run():
     parts = {"good": Part(lambda _wants: {"x": 1}), "bad": Part(fail)}
 
     answer = collect.collect({"left_out": ["bad"]}, parts)
     assert (answer["found"], answer["failed"]) == ({"good": {"x": 1}}, {})
 
 
-def test_the_longest_time():
+def test_longest_duration_adds_the_last_collector_to_the_slowest():
     parts = {"a": Part(fail, 1.0), "b": Part(fail, 2.0), "c": Part(fail, 4.0, last=True)}
 
     assert collect.longest(parts) == 6.0
@@ -94,7 +94,7 @@ collect.main({"sleep": sys.argv[1]}, b"")
 """
 
 
-# What the main thread itself asks, which no time of a part bounds.
+# A hang in the main thread, which no collector's timeout covers.
 STUCK = """
 import time
 from ansible_collections.k8n.cluster.plugins.module_utils._host import collect
@@ -104,7 +104,7 @@ collect.main({}, b"")
 """
 
 
-def test_an_alarm_ends_a_main_thread_that_hangs():
+def test_alarm_kills_a_hanging_main_thread():
     done = subprocess.run(
         [sys.executable, "-c", STUCK], stdout=subprocess.PIPE, timeout=60, check=False
     )
@@ -113,8 +113,8 @@ def test_an_alarm_ends_a_main_thread_that_hangs():
 
 
 @pytest.mark.parametrize("own_session", [True, False])
-def test_nothing_remains_of_a_part_that_hangs(own_session):
-    # A number that nothing else on this machine sleeps.
+def test_no_process_remains_of_a_hanging_collector(own_session):
+    # A unique duration that identifies this test's sleep processes.
     seconds = f"7{os.getpid()}.25"
     done = subprocess.run(
         [sys.executable, "-c", MAIN, seconds],

@@ -33,7 +33,7 @@ spec:
 """
 
 
-def test_what_kubelet_is_told_to_run(tmp_path):
+def test_settings_are_read_from_the_static_pod_manifests(tmp_path):
     assert control_plane.collect(tmp_path) is None
     (tmp_path / "manifests").mkdir()
     (tmp_path / "manifests" / "kube-apiserver.yaml").write_text(
@@ -64,7 +64,7 @@ def test_what_kubelet_is_told_to_run(tmp_path):
         ("registry.example.org/kube-apiserver:latest", None),
     ],
 )
-def test_the_version_of_the_api_server(tmp_path, image, version):
+def test_api_server_version_is_read_from_the_image_tag(tmp_path, image, version):
     (tmp_path / "manifests").mkdir()
     (tmp_path / "manifests" / "kube-apiserver.yaml").write_text(SERVER.format(image=image))
 

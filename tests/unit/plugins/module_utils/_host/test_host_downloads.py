@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host import downloads
 
 
 class _Server(http.server.ThreadingHTTPServer):
-    """asked: what it was asked; statuses: what it says, by method and path, 200 to all else."""
+    """An HTTP server. `asked` lists the requests; `statuses` maps method and path to a status (default 200)."""
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), _Handler)
@@ -48,7 +48,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
 @pytest.fixture
 def server():
-    """A web server on this machine."""
+    """A local web server."""
     with _Server() as web:
         threading.Thread(target=web.serve_forever, daemon=True).start()
         yield web
@@ -57,7 +57,7 @@ def server():
 
 @pytest.fixture
 def closed():
-    """The address of a port where nobody listens."""
+    """The address of a closed port."""
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         return f"127.0.0.1:{probe.getsockname()[1]}"
@@ -73,7 +73,7 @@ def collect(urls=(), **wants):
     return found
 
 
-def test_what_other_machines_download_is_not_asked_for(server):
+def test_urls_for_other_architectures_are_not_requested(server):
     asked = [
         {"url": f"{server.address}/other", "machines": ["pdp11"]},
         {"url": f"{server.address}/own", "machines": [MACHINE]},
@@ -83,28 +83,28 @@ def test_what_other_machines_download_is_not_asked_for(server):
     assert [path for _method, path, _range in server.asked] == ["/own"]
 
 
-def test_what_is_there(server):
+def test_reachable_url_and_registry_pass(server):
     found = collect(urls=[f"{server.address}/kubelet"], registries=[{"host": server.address[7:]}])
 
     assert found == {"failed": [], "failed_registries": [], "proxies": []}
     assert sorted(server.asked) == [("GET", "/v2/", "bytes=0-0"), ("HEAD", "/kubelet", None)]
 
 
-def test_nothing_wanted_asks_for_nothing(monkeypatch):
+def test_empty_list_makes_no_request(monkeypatch):
     monkeypatch.setattr(web, "opener", lambda *_arguments: pytest.fail("it asked"))
 
     assert collect(urls=[]) == {"failed": [], "failed_registries": [], "proxies": []}
 
 
 @pytest.mark.parametrize("status", [403, 405])
-def test_where_the_head_is_refused_the_first_byte_is_fetched(server, status):
+def test_first_byte_is_fetched_if_head_is_refused(server, status):
     server.statuses["HEAD", "/x"] = status
 
     assert collect(urls=[f"{server.address}/x"])["failed"] == []
     assert server.asked == [("HEAD", "/x", None), ("GET", "/x", "bytes=0-0")]
 
 
-def test_what_is_missing_or_behind_a_redirection(server):
+def test_error_status_is_reported_also_after_a_redirect(server):
     server.statuses.update(
         {("HEAD", "/x"): 404, ("GET", "/x"): 404, ("HEAD", "/y"): 308, ("HEAD", "/there"): 500}
     )
@@ -116,7 +116,7 @@ def test_what_is_missing_or_behind_a_redirection(server):
     ]
 
 
-def test_nobody_listens_and_no_address(closed):
+def test_refused_connection_and_invalid_urls_are_reported(closed):
     found = collect(urls=[f"http://{closed}/x", "http://[bad/x", "no-url"])
 
     assert [(each["status"], each["error"]) for each in found["failed"]] == [
@@ -127,14 +127,14 @@ def test_nobody_listens_and_no_address(closed):
 
 
 @pytest.mark.parametrize(("status", "failed"), [(401, False), (404, True), (500, True)])
-def test_a_registry_may_want_a_login(server, status, failed):
+def test_registry_that_requires_credentials_counts_as_reachable(server, status, failed):
     server.statuses["GET", "/v2/"] = status
     found = collect(registries=[{"host": server.address[7:], "mirrors": []}])
 
     assert bool(found["failed_registries"]) is failed
 
 
-def test_a_mirror_is_enough_and_is_asked_first(server, closed):
+def test_one_reachable_mirror_is_enough(server, closed):
     found = collect(
         registries=[{"host": closed, "mirrors": [f"http://{closed}", f"{server.address}/v2/proxy"]}]
     )
@@ -143,14 +143,14 @@ def test_a_mirror_is_enough_and_is_asked_first(server, closed):
     assert server.asked == [("GET", "/v2/", "bytes=0-0")]
 
 
-def test_a_registry_that_is_not_there(closed):
+def test_unreachable_registry_is_reported(closed):
     assert collect(registries=[{"host": closed}])["failed_registries"] == [
         {"host": closed, "status": None, "error": "Connection refused"}
     ]
 
 
 @pytest.mark.parametrize(("verify", "mode"), [(True, ssl.CERT_REQUIRED), (False, ssl.CERT_NONE)])
-def test_how_certificates_are_verified(monkeypatch, verify, mode):
+def test_certificates_are_verified_only_if_requested(monkeypatch, verify, mode):
     contexts = []
 
     class Handler(web._ResolvedOnce):
@@ -166,26 +166,26 @@ def test_how_certificates_are_verified(monkeypatch, verify, mode):
     }
 
 
-def test_through_the_proxy(server):
+def test_request_goes_through_the_proxy(server):
     found = collect(urls=["http://mirror.invalid/x"], proxies={"http_proxy": server.address})
 
     assert found == {"failed": [], "failed_registries": [], "proxies": [server.address]}
     assert server.asked == [("HEAD", "http://mirror.invalid/x", None)]
 
 
-def test_not_through_the_proxy(server, closed):
+def test_no_proxy_bypasses_the_proxy(server, closed):
     proxies = {"http_proxy": f"http://{closed}", "no_proxy": "example.org,127.0.0.1"}
 
     assert collect(urls=[f"{server.address}/x"], proxies=proxies)["failed"] == []
 
 
-def test_the_environment_of_the_host_counts_for_nothing(server, closed, monkeypatch):
+def test_proxy_in_the_hosts_environment_is_ignored(server, closed, monkeypatch):
     monkeypatch.setenv("http_proxy", f"http://{closed}")
 
     assert collect(urls=[f"{server.address}/x"])["failed"] == []
 
 
-def test_no_password_of_a_proxy_comes_back(closed):
+def test_proxy_password_is_not_returned(closed):
     proxies = {
         "http_proxy": f"http://me:s3cret@{closed}",
         "HTTPS_PROXY": "http://me:s3cret@host:bad",
@@ -201,7 +201,7 @@ def test_no_password_of_a_proxy_comes_back(closed):
     assert found["proxies"] == [f"http://{closed}", "http://host:bad"]
 
 
-def test_all_together_have_an_end(server, monkeypatch):
+def test_all_requests_share_an_overall_deadline(server, monkeypatch):
     monkeypatch.setattr(downloads, "_SECONDS_ALL", 2.0)
     monkeypatch.setattr(downloads, "_SECONDS_EXTRA", 0.0)
     monkeypatch.setattr(downloads, "_SECONDS_EACH", 60.0)
@@ -216,7 +216,7 @@ def test_all_together_have_an_end(server, monkeypatch):
     assert time.monotonic() - started < 30
 
 
-def test_one_that_is_silent_is_given_up(monkeypatch):
+def test_unresponsive_server_times_out(monkeypatch):
     monkeypatch.setattr(downloads, "_SECONDS_EACH", 0.3)
     monkeypatch.setattr(web, "GET_URL_SECONDS", 0.3)
     with socket.socket() as silent:
@@ -227,15 +227,15 @@ def test_one_that_is_silent_is_given_up(monkeypatch):
         assert collect(urls=[url])["failed"] == [{"url": url, "status": None, "error": "timed out"}]
 
 
-def test_a_server_that_has_accepted_gets_the_time_of_the_real_client(server, monkeypatch):
+def test_connected_server_gets_as_much_time_as_the_real_client_allows(server, monkeypatch):
     answer = _Handler._answer
     monkeypatch.setattr(_Handler, "_answer", lambda self: time.sleep(1) or answer(self))
     monkeypatch.setattr(downloads, "_SECONDS_EACH", 0.3)
     assert collect(urls=[f"{server.address}/x"])["failed"] == []
 
 
-def test_a_silent_address_does_not_hide_one_that_works(server, monkeypatch):
-    """A mock of an IPv6 route that drops packets."""
+def test_unresponsive_address_does_not_hide_a_working_one(server, monkeypatch):
+    """Simulate an IPv6 route that drops packets."""
     connect, done = socket.create_connection, threading.Event()
 
     def connection(where, seconds):

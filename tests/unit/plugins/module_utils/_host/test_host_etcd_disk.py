@@ -13,7 +13,7 @@ NOTHING = dict.fromkeys(("p50_ms", "p99_ms", "rounds", "writes", "folder", "reas
 
 
 class Disk:
-    """A disk and the clock that it takes time on: the seconds of the writes, the last one for all that follow."""
+    """A fake disk with its own clock. `seconds` are the durations of the writes; the last one repeats."""
 
     def __init__(self, *seconds):
         self._seconds = list(seconds)
@@ -65,7 +65,7 @@ def test_a_slow_disk_is_slow_in_every_round():
     assert disk.now < 3.3
 
 
-def test_enough_is_what_the_user_says():
+def test_threshold_for_stopping_early_is_configurable():
     assert measured(0.02, enough=0.03)[0]["rounds"] == 1
 
 
@@ -77,13 +77,13 @@ def test_a_very_slow_disk_is_measured_with_few_writes():
     assert disk.now < 3.9
 
 
-def test_a_disk_that_takes_longer_than_all():
+def test_disk_slower_than_the_whole_time_limit_gives_no_rounds():
     disk = Disk(5.0)
 
     assert etcd_disk.measure(disk.write, 0.01, disk.clock) == []
 
 
-def test_this_machine_and_nothing_remains(tmp_path):
+def test_real_measurement_leaves_no_file(tmp_path):
     wants = {
         "etcd_member": True,
         "directories": {"etcd": str(tmp_path / "lib/etcd")},
@@ -97,7 +97,7 @@ def test_this_machine_and_nothing_remains(tmp_path):
     assert list(tmp_path.iterdir()) == []
 
 
-def test_a_file_system_without_nameless_files(tmp_path, monkeypatch):
+def test_file_system_without_o_tmpfile_is_supported(tmp_path, monkeypatch):
     monkeypatch.setattr("os.O_TMPFILE", os.O_DIRECTORY)
     seen = []
 
@@ -110,16 +110,16 @@ def test_a_file_system_without_nameless_files(tmp_path, monkeypatch):
     found = etcd_disk.collect({"etcd_member": True, "directories": {"etcd": str(tmp_path)}})
 
     assert found["p99_ms"] == 1.0
-    # Gone before the first write: nothing remains of a run that is killed, either.
+    # The file is unlinked before the first write, so even a killed run leaves nothing behind.
     assert seen == [[]]
 
 
-def test_only_on_etcd_members():
+def test_disk_is_measured_only_on_etcd_members():
     assert etcd_disk.collect({}) == NOTHING
     assert etcd_disk.collect({"etcd_member": False}) == NOTHING
 
 
-def test_where_nothing_can_be_written(tmp_path, monkeypatch):
+def test_read_only_directory_is_reported(tmp_path, monkeypatch):
     def refuse(*_arguments, **_options):
         raise OSError(30, "Read-only file system")
 
@@ -133,7 +133,7 @@ def test_where_nothing_can_be_written(tmp_path, monkeypatch):
     }
 
 
-def test_where_there_is_no_room(tmp_path, monkeypatch):
+def test_full_disk_is_not_measured(tmp_path, monkeypatch):
     full = os.statvfs_result((4096, 4096, 10, 5, 5, 10, 5, 5, 0, 255))
     monkeypatch.setattr("os.statvfs", lambda _path: full)
     monkeypatch.setattr(etcd_disk, "measure", lambda *_arguments: pytest.fail("it was measured"))

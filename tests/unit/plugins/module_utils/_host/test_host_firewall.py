@@ -28,12 +28,12 @@ def closed(nft="", iptables="", ports=PORTS, interfaces=("eth0",)):
 
 
 def places(found):
-    """The tool and the chain of each entry."""
+    """Return the tool, family, table and chain of each entry."""
     return [tuple(entry[key] for key in ("tool", "family", "table", "chain")) for entry in found]
 
 
 def ruleset(*rules, policy="drop", more=(), **chain):
-    """What nft prints of one chain for incoming packets, with these rules."""
+    """Return nft's JSON output for one input chain with these rules."""
     base = {"family": "inet", "table": "filter", "name": "input", "type": "filter", "hook": "input"}
     return json.dumps(
         {
@@ -63,7 +63,7 @@ SOURCE = match({"payload": {"protocol": "ip", "field": "saddr"}}, "10.0.0.9")
 IIF = {"meta": {"key": "iifname"}}
 
 
-def test_ufw_as_it_comes():
+def test_default_ufw_closes_the_cluster_ports():
     text = (RECORDED / "ufw.txt").read_text(encoding="utf-8")
 
     assert closed(iptables=text) == ("ufw", [("tcp", 6443), ("udp", 4789)])
@@ -86,18 +86,18 @@ def test_ufw_as_it_comes():
     [
         "-p tcp -m multiport --dports 80,6443,2379:2380 -j ACCEPT",
         "-p tcp -m tcp --dport 6000:7000 -j ACCEPT",
-        # From somewhere: whether from a node is not known.
+        # The rule has a source restriction, which may or may not include the nodes.
         "-s 10.0.0.0/8 -p tcp -m tcp --dport 6443 -j ACCEPT",
         "-s 10.0.0.0/8 -j ACCEPT",
         "-p tcp -m tcp --dport 6443 -m set --match-set nodes src -j ACCEPT",
         "-i eth+ -j ACCEPT",
         "! -i lo -j ACCEPT",
         '-p tcp -m tcp ! --dport 22 -m comment --comment "it\'s -j DROP" -j ACCEPT',
-        # An extension of which nobody knows what it does.
+        # An extension with an unknown verdict.
         "-p tcp -m tcp --dport 6443 -j NFQUEUE --queue-num 0",
     ],
 )
-def test_what_ufw_lets_in_is_not_closed(rule):
+def test_port_that_ufw_may_allow_is_not_closed(rule):
     text = (RECORDED / "ufw.txt").read_text(encoding="utf-8")
     text = text.replace("COMMIT", f"-A ufw-user-input {rule}\nCOMMIT")
 
@@ -119,14 +119,14 @@ def test_what_ufw_lets_in_is_not_closed(rule):
         'unmatched " quote -p udp -j ACCEPT',
     ],
 )
-def test_what_ufw_does_not_let_in_is_closed(rule):
+def test_port_that_ufw_does_not_allow_is_closed(rule):
     text = (RECORDED / "ufw.txt").read_text(encoding="utf-8")
     text = text.replace("COMMIT", f"-A ufw-user-input {rule}\nCOMMIT")
 
     assert closed(iptables=text, ports=API) == ("ufw", [("tcp", 6443)])
 
 
-def test_iptables_of_somebody():
+def test_custom_iptables_reject_rule_closes_ports():
     rules = "-A INPUT -p tcp -m tcp --dport 22 -j ACCEPT\n-A INPUT -j REJECT --reject-with icmp-port-unreachable\n"
     text = f"*filter\n:INPUT ACCEPT [0:0]\n:OUTPUT DROP [0:0]\n{rules}COMMIT\n*nat\n:INPUT ACCEPT [0:0]\nCOMMIT\n"
 
@@ -135,13 +135,13 @@ def test_iptables_of_somebody():
     assert found["closed"][0]["by"] == "chain INPUT of iptables"
 
 
-def test_another_table_of_iptables_is_not_the_filter():
+def test_only_the_iptables_filter_table_is_evaluated():
     text = "*mangle\n:INPUT DROP [0:0]\n-A INPUT -j DROP\nCOMMIT\n*filter\n:INPUT ACCEPT [0:0]\nCOMMIT\n"
 
     assert closed(iptables=text) == (None, [])
 
 
-def test_what_a_live_cluster_drops_is_its_own_business():
+def test_chains_of_kubernetes_and_calico_are_ignored():
     text = (
         "*filter\n:INPUT ACCEPT [0:0]\n:cali-INPUT - [0:0]\n:KUBE-FIREWALL - [0:0]\n"
         "-A INPUT -j cali-INPUT\n-A INPUT -j KUBE-FIREWALL\n"
@@ -151,13 +151,13 @@ def test_what_a_live_cluster_drops_is_its_own_business():
     assert closed(iptables=text) == (None, [])
 
 
-def test_a_chain_that_jumps_to_itself_has_an_end():
+def test_chain_that_jumps_to_itself_terminates():
     text = "*filter\n:INPUT DROP [0:0]\n:a - [0:0]\n-A INPUT -j a\n-A a -j a\nCOMMIT\n"
 
     assert closed(iptables=text) == (None, [])
 
 
-def test_many_rules_that_lead_to_the_same_chains_take_no_time():
+def test_many_jumps_to_the_same_chains_are_evaluated_quickly():
     chains = "".join(f":c{number} - [0:0]\n" for number in range(12))
     jumps = "".join(f"-A c{number} -s 10.0.0.9 -j c{number + 1}\n" * 20 for number in range(11))
     text = f"*filter\n:INPUT DROP [0:0]\n{chains}-A INPUT -j c0\n{jumps}-A c11 -j RETURN\nCOMMIT\n"
@@ -172,13 +172,13 @@ IPTABLES = "*filter\n:INPUT ACCEPT [0:0]\n-A INPUT -p tcp -m tcp --dport 6443 -j
 
 
 def of_iptables_nft(*more):
-    """What nft prints of the rules above, which iptables-nft has made."""
+    """Return nft's output for the IPTABLES rules, as created by iptables-nft."""
     chain = {**IP_FILTER, "name": "INPUT", "type": "filter", "hook": "input", "policy": "accept"}
     rule = {**IP_FILTER, "chain": "INPUT", "expr": [dport(6443), DROP]}
     return json.dumps({"nftables": [{"chain": chain}, {"rule": rule}, *more]})
 
 
-def test_rules_that_both_tools_show_are_those_of_iptables():
+def test_rules_shown_by_both_tools_are_attributed_to_iptables():
     found = firewall.closed({"iptables": IPTABLES, "nftables": of_iptables_nft()}, PORTS, ["eth0"])
 
     assert places(found["closed"]) == [("iptables", "ip", "filter", "INPUT")]
@@ -186,7 +186,7 @@ def test_rules_that_both_tools_show_are_those_of_iptables():
     assert found["perhaps"] == []
 
 
-def test_without_iptables_they_are_those_of_nftables():
+def test_rules_shown_only_by_nft_are_attributed_to_nftables():
     found = firewall.closed({"iptables": "", "nftables": of_iptables_nft()}, PORTS, ["eth0"])
 
     assert places(found["closed"]) == [("nftables", "ip", "filter", "INPUT")]
@@ -205,7 +205,7 @@ def test_every_chain_that_drops_is_named():
     ]
 
 
-def test_what_is_dropped_for_some_only_may_be_at_fault():
+def test_drop_for_some_sources_is_reported_as_possibly_closed():
     found = firewall.closed(
         {"iptables": "", "nftables": ruleset([SOURCE, dport(6443), DROP], policy="accept")},
         PORTS,
@@ -217,7 +217,7 @@ def test_what_is_dropped_for_some_only_may_be_at_fault():
     assert found["perhaps"][0]["port"] == 6443
 
 
-def test_rules_for_one_of_two_interfaces_may_be_at_fault():
+def test_drop_on_one_of_two_interfaces_is_reported_as_possibly_closed():
     nft = ruleset([match(IIF, "eth1"), DROP], policy="accept")
 
     found = firewall.closed({"iptables": "", "nftables": nft}, API, ["eth0", "eth1"])
@@ -226,7 +226,7 @@ def test_rules_for_one_of_two_interfaces_may_be_at_fault():
     assert places(found["perhaps"]) == [("nftables", "inet", "filter", "input")]
 
 
-def test_remains_of_ufw_are_not_the_tool_of_another_table():
+def test_leftover_ufw_chains_are_not_blamed_for_another_table():
     text = (RECORDED / "ufw.txt").read_text(encoding="utf-8")
     text = text.replace(":INPUT DROP", ":INPUT ACCEPT")
 
@@ -235,7 +235,7 @@ def test_remains_of_ufw_are_not_the_tool_of_another_table():
     assert places(found["closed"]) == [("nftables", "inet", "filter", "input")]
 
 
-def test_firewalld_as_it_comes():
+def test_default_firewalld_closes_the_cluster_ports():
     text = (RECORDED / "firewalld.json").read_text(encoding="utf-8")
 
     assert closed(nft=text) == ("firewalld", [("tcp", 6443), ("udp", 4789)])
@@ -243,7 +243,7 @@ def test_firewalld_as_it_comes():
     assert found["closed"][0]["by"] == "chain filter_IN_public of nftables' table inet firewalld"
 
 
-def test_firewalld_with_a_trusted_interface():
+def test_trusted_firewalld_interface_opens_the_ports():
     content = json.loads((RECORDED / "firewalld.json").read_text(encoding="utf-8"))
     zones = [
         item
@@ -262,7 +262,7 @@ def test_firewalld_with_a_trusted_interface():
 
     assert closed(nft=text) == (None, [])
     assert closed(nft=text, interfaces=("eth1",))[1] == [("tcp", 6443), ("udp", 4789)]
-    # One way in is enough.
+    # One open interface is enough.
     assert closed(nft=text, interfaces=("eth1", "eth0")) == (None, [])
 
 
@@ -295,7 +295,7 @@ def test_firewalld_with_a_trusted_interface():
         [{"jump": {"target": "nowhere"}}],
     ],
 )  # fmt: skip
-def test_what_nftables_may_let_in_is_not_closed(rule):
+def test_port_that_nftables_may_allow_is_not_closed(rule):
     sets = (
         {"set": {"family": "inet", "table": "filter", "name": "open", "elem": [80, 6443]}},
         {
@@ -339,13 +339,13 @@ def test_what_nftables_may_let_in_is_not_closed(rule):
         [{"return": None}],
     ],
 )  # fmt: skip
-def test_what_nftables_is_sure_to_drop_is_closed(rule):
+def test_port_that_nftables_certainly_drops_is_closed(rule):
     sets = ({"set": {"family": "inet", "table": "filter", "name": "open", "elem": [80]}},)
 
     assert closed(nft=ruleset(rule, more=sets), ports=API) == ("nftables", [("tcp", 6443)])
 
 
-def test_a_drop_that_may_not_be_meant_for_nodes():
+def test_drop_restricted_to_a_source_does_not_close_a_port():
     assert closed(nft=ruleset([SOURCE, DROP], policy="accept")) == (None, [])
     assert closed(nft=ruleset([SOURCE, DROP], [DROP], policy="accept"), ports=API)[1] == [
         ("tcp", 6443)
@@ -362,7 +362,7 @@ def test_a_drop_that_may_not_be_meant_for_nodes():
         {"type": "nat"},
     ],
 )
-def test_other_chains_are_not_for_incoming_packets(chain):
+def test_chains_other_than_input_filters_are_ignored(chain):
     assert closed(nft=ruleset([DROP], **chain)) == (None, [])
 
 
@@ -377,7 +377,7 @@ def test_one_chain_that_drops_is_enough():
     assert closed(nft=text) == ("nftables", [("tcp", 6443)])
 
 
-def test_a_chain_that_is_gone_to_does_not_come_back():
+def test_goto_does_not_return_but_jump_does():
     more = (
         {"chain": {"family": "inet", "table": "filter", "name": "own"}},
         {
@@ -397,11 +397,11 @@ def test_a_chain_that_is_gone_to_does_not_come_back():
 
 
 @pytest.mark.parametrize("text", ["", "[]", '{"nftables": 7}', "{", '{"other": []}'])
-def test_no_ruleset(text):
+def test_invalid_ruleset_is_not_parsed(text):
     assert nftables.parse(text) is None
 
 
-def test_what_cannot_be_read_is_not_known():
+def test_unreadable_rules_give_an_unknown_result():
     assert firewall.closed({"nftables": None, "iptables": ""}, PORTS, ["eth0"]) == {
         "closed": None,
         "perhaps": None,
@@ -415,14 +415,14 @@ def test_what_cannot_be_read_is_not_known():
 
 @pytest.fixture
 def root(monkeypatch, tmp_path):
-    """A host of which this is root, where nothing is printed by a program that must not be started."""
+    """A fake root directory for a probe that runs as root. Running any command fails the test."""
     monkeypatch.setattr("os.geteuid", lambda: 0)
     monkeypatch.setattr(firewall, "output", lambda argv, *_bounds: pytest.fail(f"{argv} was run"))
     (tmp_path / "proc/net").mkdir(parents=True)
     return tmp_path
 
 
-def test_without_rules_in_the_kernel_nothing_is_started(root):
+def test_no_command_runs_if_the_kernel_has_no_rules(root):
     (root / "proc/modules").write_text("nf_tables_more 1 0\nx_tables 2 0\n", encoding="utf-8")
 
     assert firewall.collect({"ports": PORTS}, root) == {
@@ -436,7 +436,7 @@ def test_without_rules_in_the_kernel_nothing_is_started(root):
 @pytest.mark.parametrize(
     ("modules", "names"), [("x 1\nnf_tables 7 0\n", ""), ("", ""), ("x 1\n", "filter\n")]
 )
-def test_with_rules_they_are_read(root, monkeypatch, modules, names):
+def test_rules_are_listed_if_the_kernel_may_have_any(root, monkeypatch, modules, names):
     run = []
     monkeypatch.setattr("os.access", lambda *_asked: True)
     monkeypatch.setattr(firewall, "output", lambda argv, *_bounds: run.append(argv[0]))
@@ -447,7 +447,7 @@ def test_with_rules_they_are_read(root, monkeypatch, modules, names):
     assert run == (["iptables-save"] if names else ["iptables-save", "nft"])
 
 
-def test_only_root_may_read_them(monkeypatch, tmp_path):
+def test_reading_rules_requires_root(monkeypatch, tmp_path):
     monkeypatch.setattr("os.geteuid", lambda: 1000)
 
     assert firewall.collect({"ports": PORTS}, tmp_path) == {
@@ -458,7 +458,7 @@ def test_only_root_may_read_them(monkeypatch, tmp_path):
     }
 
 
-def test_an_ipv6_only_host_has_its_uplink(root, monkeypatch):
+def test_uplink_of_an_ipv6_only_host_is_found(root, monkeypatch):
     rules = "*filter\n:INPUT DROP [0:0]\n-A INPUT -i eth1 -p tcp -j ACCEPT\nCOMMIT\n"
     monkeypatch.setattr(
         firewall, "_printed", lambda argv: rules if argv == ["ip6tables-save"] else ""

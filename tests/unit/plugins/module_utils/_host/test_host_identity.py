@@ -8,7 +8,7 @@ import os
 
 from ansible_collections.k8n.cluster.plugins.module_utils._host import files, identity
 
-# With what ssh-keygen -lf says of it.
+# A host key, and its fingerprint according to ssh-keygen -lf.
 KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIJ1sU5VqKfJhPWqTsHQ4sQkS0Y1c9P0YTzUQnq8JQ3aV"
 FINGERPRINT = "SHA256:RcfnBnVDceQiQu4gVGxWxg3eWecCS/Gyq/hEr3NGDWg"
 
@@ -28,7 +28,7 @@ def card(root, name, mac, **more):
         (root / folder / "device").mkdir()
 
 
-def test_collect(tmp_path):
+def test_ids_macs_and_host_key_fingerprints_are_collected(tmp_path):
     write(
         tmp_path,
         **{
@@ -42,7 +42,7 @@ def test_collect(tmp_path):
         },
     )
     card(tmp_path, "eth0", "52:54:00:12:34:56", device=True)
-    # The link to a pod, which calico gives the same address on every host.
+    # A pod's veth interface, to which Calico gives the same MAC address on every host.
     card(tmp_path, "cali1234", "ee:ee:ee:ee:ee:ee", iflink="77\n")
     card(tmp_path, "docker0", "02:42:00:00:00:01")
     card(tmp_path, "lo", "00:00:00:00:00:00", device=True)
@@ -57,7 +57,7 @@ def test_collect(tmp_path):
     }
 
 
-def test_a_container_has_no_cards_but_one_end_of_a_pair(tmp_path):
+def test_container_reports_the_mac_of_its_veth_interface(tmp_path):
     card(tmp_path, "eth0", "52:54:00:12:34:57", iflink="77\n")
     card(tmp_path, "cali1234", "ee:ee:ee:ee:ee:ee", iflink="78\n")
     card(tmp_path, "docker0", "02:42:00:00:00:01")
@@ -65,7 +65,7 @@ def test_a_container_has_no_cards_but_one_end_of_a_pair(tmp_path):
     assert identity.collect({}, tmp_path)["macs"] == ["52:54:00:12:34:57"]
 
 
-def test_a_host_without_any_of_it(tmp_path):
+def test_missing_identity_files_give_empty_values(tmp_path):
     assert identity.collect({}, tmp_path) == {
         "hostname": os.uname().nodename,
         "machine_id": None,
@@ -76,7 +76,7 @@ def test_a_host_without_any_of_it(tmp_path):
     }
 
 
-def test_a_file_is_read_up_to_a_bound(tmp_path):
+def test_file_reads_are_bounded_and_tolerate_special_files(tmp_path):
     (tmp_path / "long").write_bytes(b"a" * 5000)
     (tmp_path / "binary").write_bytes(b"\xff\xfe\x00\n")
     os.mkfifo(tmp_path / "pipe")

@@ -9,7 +9,7 @@ import gzip
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._host import kernel
 
-# As Debian writes them; Ubuntu's modules end in .ko.zst, those of Rocky 9 in .ko.xz.
+# Debian's format. Modules end in .ko.zst on Ubuntu, and in .ko.xz on Rocky 9.
 MODULES = (
     "br_netfilter 36864 0 - Live 0x0000000000000000\n"
     "bridge 389120 1 br_netfilter, Live 0x0000000000000000\n"
@@ -23,7 +23,7 @@ DEPENDENCIES = (
 WANTED = ["br_netfilter", "nf_conntrack", "ip_vs", "dummy", "vxlan", "hw_random", "ip_vs_rr"]
 
 
-def test_collect(tmp_path):
+def test_modules_are_classified_as_loaded_builtin_or_loadable(tmp_path):
     tree = tmp_path / "lib/modules/6.12.48+deb13-amd64"
     tree.mkdir(parents=True)
     (tree / "modules.builtin").write_text(BUILTIN, encoding="utf-8")
@@ -51,14 +51,14 @@ def test_collect(tmp_path):
     }
 
 
-def test_a_kernel_that_loads_nothing(tmp_path):
+def test_kernel_without_module_support_is_detected(tmp_path):
     found = kernel.collect({"modules": ["dummy"]}, tmp_path)
 
     assert found["modules"] == {"dummy": None}
     assert (found["loads"], found["tree"]) == (False, False)
 
 
-def test_nothing_is_wanted(tmp_path):
+def test_no_requested_modules_give_an_empty_result(tmp_path):
     assert kernel.collect({}, tmp_path)["modules"] == {}
 
 
@@ -69,7 +69,7 @@ OPTIONS = {"EXT4_FS": None, "INET": "y", "OVERLAY_FS": "m", "NET": None}
 @pytest.mark.parametrize(
     "name", ["proc/config.gz", "boot/config-6.1.0", "lib/modules/6.1.0/config"]
 )
-def test_the_options_of_the_kernel(tmp_path, name):
+def test_kernel_config_is_read_from_each_known_location(tmp_path, name):
     path = tmp_path / name
     path.parent.mkdir(parents=True)
     content = CONFIG.encode()
@@ -86,10 +86,10 @@ def test_the_options_of_the_kernel(tmp_path, name):
 @pytest.mark.parametrize(
     "content",
     [b"", b"no gzip", gzip.compress(CONFIG.encode())[:20]],
-    # The last one has the time in it, and each worker must collect the same tests.
+    # Fixed IDs, because gzip data contains a timestamp, and all xdist workers must collect the same tests.
     ids=["empty", "other", "cut off"],
 )
-def test_options_that_cannot_be_read(tmp_path, content):
+def test_unreadable_kernel_config_gives_unknown_options(tmp_path, content):
     (tmp_path / "proc").mkdir()
     (tmp_path / "proc/config.gz").write_bytes(content)
 

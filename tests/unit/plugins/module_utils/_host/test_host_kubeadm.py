@@ -38,13 +38,13 @@ def kubectl(root, script):
     make(root, "/etc/kubernetes/admin.conf")
 
 
-def test_a_fresh_host(tmp_path):
+def test_fresh_host_has_no_kubeadm_state(tmp_path):
     make(tmp_path, "/etc/cni/net.d/README", "/etc/kubernetes/kubelet.env")
 
     assert kubeadm.state({}, tmp_path) == FRESH
 
 
-def test_a_node_at_work(tmp_path):
+def test_running_node_is_recognized_from_its_files(tmp_path):
     kubectl(tmp_path, "touch $0.called")
     make(tmp_path, CONFIG, "/etc/kubernetes/kubelet.conf", "/etc/kubernetes/ssl/ca.crt")
     make(tmp_path, *(f"/etc/cni/net.d/{number}.conflist" for number in range(9)))
@@ -56,7 +56,7 @@ def test_a_node_at_work(tmp_path):
         "ca": True,
         "networks": [f"{number}.conflist" for number in range(5)],
     }
-    # Nobody is asked of what is known.
+    # kubectl is not called if the files already show the state.
     assert not (tmp_path / "usr/local/bin/kubectl.called").exists()
 
 
@@ -72,7 +72,7 @@ def test_a_node_at_work(tmp_path):
         ("echo 'Error from server (Forbidden): no' >&2; exit 1", None),
     ],
 )
-def test_a_run_that_ended_before_the_network_plugin(tmp_path, script, initialized):
+def test_run_interrupted_before_the_network_plugin_is_detected(tmp_path, script, initialized):
     kubectl(tmp_path, script)
     make(tmp_path, CONFIG, "/etc/kubernetes/kubelet.conf")
 
@@ -81,7 +81,7 @@ def test_a_run_that_ended_before_the_network_plugin(tmp_path, script, initialize
     assert (found["without_network"], found["initialized"]) == (True, initialized)
 
 
-def test_what_kubectl_is_asked(tmp_path, monkeypatch):
+def test_kubectl_requests_cluster_info_without_a_proxy(tmp_path, monkeypatch):
     monkeypatch.setenv("https_proxy", "http://proxy.example.org")
     kubectl(tmp_path, 'echo "$https_proxy$@" > "$0.asked"')
     make(tmp_path, CONFIG)
@@ -93,7 +93,7 @@ def test_what_kubectl_is_asked(tmp_path, monkeypatch):
     )
 
 
-def test_the_versions_of_a_member_and_of_the_kubelet_of_a_control_plane(tmp_path):
+def test_etcd_and_kubelet_versions_are_read_only_if_they_are_in_use(tmp_path):
     for name, said in (
         ("etcd", "etcd Version: 3.6.10\nGo Version: go1.26.1"),
         ("kubelet", "Kubernetes v1.35.4"),
@@ -103,7 +103,7 @@ def test_the_versions_of_a_member_and_of_the_kubelet_of_a_control_plane(tmp_path
     def versions():
         return kubeadm.state({"bin_dir": "/opt/bin"}, tmp_path)["versions"]
 
-    # Nothing runs them yet.
+    # The binaries are installed, but not configured yet.
     assert versions() == {}
     make(tmp_path, "/etc/etcd.env", "/etc/kubernetes/manifests/kube-apiserver.yaml")
     assert versions() == {"etcd": "3.6.10", "kubelet": "1.35.4"}
@@ -113,8 +113,8 @@ def test_the_versions_of_a_member_and_of_the_kubelet_of_a_control_plane(tmp_path
 
 
 @pytest.mark.parametrize(("tag", "version"), [("v3.6.10", "3.6.10"), ("latest", None)])
-def test_the_script_that_starts_the_container_of_etcd_is_read_and_not_run(tmp_path, tag, version):
-    """As roles/etcd/templates/etcd.j2 of Kubespray v2.31.0."""
+def test_etcd_container_wrapper_is_read_and_not_run(tmp_path, tag, version):
+    """The wrapper follows roles/etcd/templates/etcd.j2 of Kubespray v2.31.0."""
     make(tmp_path, "/usr/bin/docker", text='#!/bin/sh\ntouch "$0.called"\n', mode=0o755)
     lines = (
         f"#!/bin/bash\n{tmp_path}/usr/bin/docker run", "--restart=on-failure:5", "-v /var/lib/etcd:/var/lib/etcd:rw",
@@ -127,7 +127,7 @@ def test_the_script_that_starts_the_container_of_etcd_is_read_and_not_run(tmp_pa
     assert not (tmp_path / "usr/bin/docker.called").exists()
 
 
-def test_without_a_kubeconfig_nobody_is_asked(tmp_path):
+def test_init_state_is_unknown_without_a_kubeconfig(tmp_path):
     make(tmp_path, CONFIG)
 
     found = kubeadm.state({}, tmp_path)
@@ -135,7 +135,7 @@ def test_without_a_kubeconfig_nobody_is_asked(tmp_path):
     assert (found["without_network"], found["initialized"]) == (True, None)
 
 
-def test_kubespray_has_other_folders(tmp_path):
+def test_custom_kubespray_directories_are_used(tmp_path):
     wants = {"kube_config_dir": "/srv/k", "kube_cert_dir": "/srv/c", "bin_dir": "/opt/bin"}
     make(tmp_path, "/srv/k/bootstrap-kubelet.conf", "/srv/c/ca.crt", "/srv/k/admin.conf", CONFIG)
     make(tmp_path, "/opt/bin/kubectl", text="#!/bin/sh\n", mode=0o755)
@@ -153,12 +153,14 @@ def test_kubespray_has_other_folders(tmp_path):
 @pytest.mark.parametrize(
     ("program", "before", "after"),
     [
-        # Of a run that was killed, what it had started goes on.
+        # Processes that a killed run started keep running.
         ("kubeadm", "/etc/kubernetes/ssl/ca.crt", {"ca": True, "joined": True}),
         ("kubelet", "/etc/kubernetes/bootstrap-kubelet.conf", {"joining": True, "joined": True}),
     ],
 )
-def test_what_is_still_at_work_is_waited_for(tmp_path, monkeypatch, program, before, after):
+def test_running_kubeadm_or_joining_kubelet_is_waited_for(
+    tmp_path, monkeypatch, program, before, after
+):
     make(tmp_path, "/proc/7/comm", text=f"{program}\n")
     make(tmp_path, before)
 
@@ -171,7 +173,7 @@ def test_what_is_still_at_work_is_waited_for(tmp_path, monkeypatch, program, bef
     assert kubeadm.state({}, tmp_path) == {**FRESH, **after}
 
 
-def test_nobody_waits_for_ever(tmp_path, monkeypatch):
+def test_wait_for_a_joining_kubelet_is_bounded(tmp_path, monkeypatch):
     make(tmp_path, "/proc/7/comm", text="kubelet\n")
     make(tmp_path, "/etc/kubernetes/bootstrap-kubelet.conf")
     clock = iter(range(100))
@@ -182,7 +184,7 @@ def test_nobody_waits_for_ever(tmp_path, monkeypatch):
     assert next(clock) == 16
 
 
-def test_nobody_waits_for_a_kubelet_that_has_joined(tmp_path, monkeypatch):
+def test_joined_kubelet_is_not_waited_for(tmp_path, monkeypatch):
     make(tmp_path, "/proc/7/comm", text="kubelet\n")
     make(tmp_path, "/etc/kubernetes/bootstrap-kubelet.conf", "/etc/kubernetes/kubelet.conf")
     monkeypatch.delattr(time, "sleep")
@@ -190,7 +192,7 @@ def test_nobody_waits_for_a_kubelet_that_has_joined(tmp_path, monkeypatch):
     assert kubeadm.state({}, tmp_path) == {**FRESH, "joining": True, "joined": True}
 
 
-def test_what_its_preflight_looks_at(tmp_path):
+def test_inputs_of_kubeadms_preflight_are_collected(tmp_path):
     make(tmp_path, "/proc/sys/net/ipv4/ip_forward", text="1\n")
     make(tmp_path, "/usr/sbin/losetup", "/bin/mount", mode=0o755)
     make(tmp_path, "/usr/bin/cp")
@@ -206,7 +208,7 @@ def test_what_its_preflight_looks_at(tmp_path):
     assert {name: found[name] for name in FRESH} == FRESH
 
 
-def test_a_proc_that_nobody_can_write_to(tmp_path, monkeypatch):
+def test_read_only_proc_sys_is_detected(tmp_path, monkeypatch):
     make(tmp_path, "/proc/sys/net/ipv4/ip_forward", text="0\n")
     flags = SimpleNamespace(f_flag=os.ST_RDONLY | os.ST_NOSUID)
     monkeypatch.setattr(os, "statvfs", lambda _path: flags)
@@ -214,7 +216,7 @@ def test_a_proc_that_nobody_can_write_to(tmp_path, monkeypatch):
     assert kubeadm.collect({}, tmp_path)["forwarding"]["ipv4"] == {"value": "0", "read_only": True}
 
 
-def test_the_controllers_of_both_versions_of_cgroups(tmp_path):
+def test_controllers_are_read_for_cgroup_v1_and_v2(tmp_path):
     heading = "#subsys_name\thierarchy\tnum_cgroups\tenabled\n"
     unmounted = "cpuset\t0\t1\t1\n"
     make(

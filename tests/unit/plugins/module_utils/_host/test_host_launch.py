@@ -17,7 +17,7 @@ PASSWORD_OK = {"status": "password_ok", "seconds": {"median": 0.01}}
 
 @pytest.fixture
 def fake_sudo(tmp_path, monkeypatch):
-    """Puts a shell script in the place of sudo."""
+    """Return a function that installs a shell script as sudo."""
 
     def make(text):
         path = tmp_path / "sudo"
@@ -28,7 +28,7 @@ def fake_sudo(tmp_path, monkeypatch):
     return make
 
 
-def test_the_real_process():
+def test_collectors_run_in_a_real_process():
     answer = launch.launch({"login": "root"}, {"status": "requires_tty"}, None, PROGRAM)
 
     assert answer["root"] is (os.geteuid() == 0)
@@ -36,7 +36,7 @@ def test_the_real_process():
     assert answer["failed"] == {}
 
 
-def test_through_the_sudo_that_works_for_the_login(fake_sudo, tmp_path):
+def test_collectors_run_through_passwordless_sudo(fake_sudo, tmp_path):
     fake_sudo(f'echo "$1 $2 $3" > {tmp_path}/args; shift 2; exec "$@"')
 
     answer = launch.launch({}, PASSWORDLESS, "not asked for", PROGRAM)
@@ -45,7 +45,7 @@ def test_through_the_sudo_that_works_for_the_login(fake_sudo, tmp_path):
     assert (tmp_path / "args").read_text(encoding="utf-8").startswith("-k -n /")
 
 
-def test_the_password_comes_before_the_request_and_in_no_argument(fake_sudo, tmp_path):
+def test_password_is_sent_on_stdin_before_the_request_and_never_as_an_argument(fake_sudo, tmp_path):
     fake_sudo(
         f'echo "$@" > {tmp_path}/args; read -r password; echo "$password" > {tmp_path}/in\n'
         'shift 4; exec "$@"'
@@ -62,7 +62,7 @@ def test_the_password_comes_before_the_request_and_in_no_argument(fake_sudo, tmp
     assert "secret" not in args and "u:pw" not in args
 
 
-def test_with_the_program_and_the_options_in_force_whatever_its_prompt(fake_sudo, tmp_path):
+def test_configured_become_command_is_used_even_with_an_unknown_prompt(fake_sudo, tmp_path):
     fake_sudo(f'echo "$@" > {tmp_path}/args; read -r password; shift 5; exec "$@"')
     (tmp_path / "sudo").rename(tmp_path / "sudo.ws")
     sudo = {**PASSWORD_OK, "status": "prompt_unknown"}
@@ -84,7 +84,7 @@ def test_with_the_program_and_the_options_in_force_whatever_its_prompt(fake_sudo
         {"status": "sudo_missing", "seconds": None},
     ],
 )
-def test_without_a_quick_sudo_none_is_run(fake_sudo, tmp_path, sudo):
+def test_sudo_is_skipped_if_it_is_unusable_slow_or_unneeded(fake_sudo, tmp_path, sudo):
     fake_sudo(f"touch {tmp_path}/ran; exit 1")
 
     answer = launch.launch({}, sudo, None, PROGRAM)
@@ -94,7 +94,7 @@ def test_without_a_quick_sudo_none_is_run(fake_sudo, tmp_path, sudo):
 
 
 @pytest.mark.parametrize("text", ["echo no >&2; exit 1", "echo garbage", "echo '[]'", "exit 0"])
-def test_a_sudo_that_does_not_let_python_run_leaves_the_login(fake_sudo, text):
+def test_collectors_run_as_the_ssh_user_if_sudo_fails(fake_sudo, text):
     fake_sudo(text)
 
     assert launch.launch({}, PASSWORDLESS, None, PROGRAM)["found"]["identity"]
@@ -113,7 +113,7 @@ def test_a_sudo_that_does_not_let_python_run_leaves_the_login(fake_sudo, text):
         ("sleep 60", "Timeout on the host: the collectors did not finish in 0.5 s"),
     ],
 )
-def test_no_answer_at_all(tmp_path, monkeypatch, script, reason):
+def test_missing_or_invalid_probe_output_is_reported(tmp_path, monkeypatch, script, reason):
     monkeypatch.setattr(launch, "_PYTHON", ("/bin/sh", "-c", script))
     if script.startswith("sleep"):
         monkeypatch.setattr(launch, "_SECONDS", 0.5)
@@ -128,7 +128,7 @@ def test_no_answer_at_all(tmp_path, monkeypatch, script, reason):
     }
 
 
-def test_no_python(monkeypatch):
+def test_missing_python_is_reported(monkeypatch):
     monkeypatch.setattr(launch, "_PYTHON", ("/none/python3",))
 
     assert launch.launch({}, {"status": "root"}, None, PROGRAM)["failed"] == {

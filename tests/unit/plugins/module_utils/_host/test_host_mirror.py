@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A web server that is a whole closed place, in which then one thing after the other is missing or another."""
+"""Test the mirror check against a complete offline mirror, from which items are removed or altered."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host import mirror
 
 
 class _Server(http.server.ThreadingHTTPServer):
-    """place: what it has, by path."""
+    """An HTTP server. `place` maps each path to its content."""
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), _Handler)
@@ -49,7 +49,7 @@ def sha(body):
 
 
 def image(place, name, architecture):
-    """Put one of two layers into the place; returns its manifest."""
+    """Add the blobs of a two-layer image to `place`, and return its manifest."""
     base = f"/v2/{name}"
     config = json.dumps({"architecture": architecture, "of": name}).encode()
     layers = [f"{name} {architecture} {number}".encode() for number in range(2)]
@@ -60,7 +60,7 @@ def image(place, name, architecture):
 
 
 def whole_place():
-    """What is served, by path."""
+    """Return the content of a complete mirror, by path."""
     place = {"/kubelet": b"kubelet" * 9, "/etcd.tar.gz": b"etcd" * 9}
     place["/v2/pause/manifests/3.10"] = image(place, "pause", "amd64")
     manifests = []
@@ -85,7 +85,7 @@ def server():
 
 
 def look(server, architectures=("amd64",)):
-    """What is said of the place: names without the server's, and why."""
+    """Check the mirror. Return each failed name, without the server address, and its error or status."""
     host = f"127.0.0.1:{server.server_port}"
     tags = {"pause:3.10": ["amd64"], "coredns/coredns:v1": architectures}
     found = mirror.collect(
@@ -113,12 +113,12 @@ def look(server, architectures=("amd64",)):
     ]
 
 
-def test_a_whole_place(server):
+def test_complete_mirror_passes(server):
     assert look(server, ["amd64", "arm64"]) == []
 
 
 @pytest.mark.parametrize("path", WHOLE)
-def test_whatever_is_missing_is_found(server, path):
+def test_every_missing_item_is_found(server, path):
     del server.place[path]
     name = path.replace("/v2", "", 1).partition("/manifests/")[0].partition("/blobs/")[0]
     (found,) = look(server, ["amd64", "arm64"])
@@ -129,13 +129,13 @@ def test_whatever_is_missing_is_found(server, path):
 
 
 @pytest.mark.parametrize("path", ["/kubelet", "/etcd.tar.gz"])
-def test_half_a_file(server, path):
+def test_truncated_file_is_reported(server, path):
     half = WHOLE[path][:9]
     server.place[path] = half
     assert look(server) == [(path, f"9 bytes with {sha(half)}, expected {sha(WHOLE[path])}")]
 
 
-def test_another_image_of_the_same_name(server):
+def test_image_with_another_digest_is_reported(server):
     name = "/v2/pause/manifests/3.10"
     server.place[name] = other = image(server.place, "pause", "arm64")
     assert look(server) == [
@@ -143,14 +143,14 @@ def test_another_image_of_the_same_name(server):
     ]
 
 
-def test_half_a_layer(server):
+def test_truncated_layer_is_reported(server):
     path = next(path for path, body in WHOLE.items() if body == b"pause amd64 1")
     server.place[path] = b"pause"
     layer = path.rpartition("/")[2]
     assert look(server) == [("/pause:3.10", f"its layer {layer} has 5 bytes, expected 13")]
 
 
-def test_an_image_for_other_machines(server):
+def test_missing_architecture_is_reported(server):
     assert look(server, ["s390x"]) == [("/coredns/coredns:v1", "there is no image for linux/s390x")]
 
 
@@ -158,8 +158,8 @@ def test_an_image_for_other_machines(server):
     "body",
     [b"<html>Please log in</html>", b"[]", b'"pause"', b'{"config": 1}', b'{"manifests": [1]}'],
 )
-def test_a_registry_that_answers_with_something_else(server, body, monkeypatch):
-    """It is that image's fault, and the others are looked at all the same."""
+def test_response_that_is_not_a_manifest_is_reported(server, body, monkeypatch):
+    """The error is attributed to that image, and the other images are still checked."""
     monkeypatch.setitem(WHOLE, "/v2/pause/manifests/3.10", body)
     server.place["/v2/pause/manifests/3.10"] = body
     del server.place["/v2/coredns/coredns/manifests/v1"]
@@ -169,7 +169,7 @@ def test_a_registry_that_answers_with_something_else(server, body, monkeypatch):
     ]
 
 
-def test_a_proxy_that_repeats_its_password():
+def test_password_echoed_by_a_proxy_is_masked():
     class Proxy(http.server.BaseHTTPRequestHandler):
         def do_CONNECT(self):
             self.send_response_only(407, "wrong: s3cret")
@@ -190,7 +190,7 @@ def test_a_proxy_that_repeats_its_password():
     ]
 
 
-def test_no_server(server):
+def test_unreachable_mirror_is_reported(server):
     server.shutdown()
     server.server_close()
     assert {why for _name, why in look(server)} == {"Connection refused"}

@@ -15,7 +15,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host import names
 
 @pytest.fixture
 def server():
-    """Starts a name server on this machine that does with a question what it is told; returns its port."""
+    """Return a function that starts a local name server, which replies through `answer`, and returns its port."""
     opened = []
 
     def start(answer):
@@ -46,12 +46,12 @@ def reply(question, code=0):
 
 @pytest.fixture
 def patient(monkeypatch):
-    """An answer comes, if late, on a busy machine too."""
+    """Extend the timeout, so that a late reply still arrives on a busy machine."""
     monkeypatch.setattr(names, "_TIMEOUT_SECONDS", 60.0)
 
 
 @pytest.mark.usefixtures("patient")
-def test_an_answer_is_timed(server):
+def test_response_time_is_measured(server):
     def slowly(question):
         time.sleep(0.1)
         return [reply(question)]
@@ -61,7 +61,7 @@ def test_an_answer_is_timed(server):
     assert found["ms"] > 90
 
 
-def test_it_asks_for_the_name_servers_of_the_root_and_then_for_localhost(server):
+def test_probe_queries_the_root_ns_records_and_then_localhost(server):
     asked = []
 
     def answer(question):
@@ -69,14 +69,14 @@ def test_it_asks_for_the_name_servers_of_the_root_and_then_for_localhost(server)
         return []
 
     names.ask(["127.0.0.1"], server(answer))
-    # One question, recursion desired.
+    # One query, with recursion desired.
     head = bytes.fromhex("0100 0001 0000 0000 0000")
     localhost = head + b"\x09localhost\x00" + bytes.fromhex("0001 0001")
     assert asked == [head + bytes.fromhex("00 0002 0001"), localhost, localhost]
 
 
 @pytest.mark.usefixtures("patient")
-def test_refusing_is_an_answer(server):
+def test_refused_response_counts_as_responding(server):
     (found,) = names.ask(["127.0.0.1"], server(lambda question: [reply(question, code=5)]))
 
     assert found["error"] is None
@@ -93,12 +93,12 @@ def test_a_lost_packet_is_sent_again(server):
     started = time.monotonic()
     (found,) = names.ask(["127.0.0.1"], server(second))
     passed = time.monotonic() - started
-    # From the second question on: what is sent again is 0.7 s later.
+    # The time counts from the second query, which is sent 0.7 s after the first.
     assert found["ms"] < passed * 1000 - 600
     assert len({question[:2] for question in seen}) == len(seen) >= 2
 
 
-def test_another_answer_or_the_question_itself_counts_for_nothing(server, monkeypatch):
+def test_unrelated_response_or_echoed_query_is_ignored(server, monkeypatch):
     monkeypatch.setattr(names, "_ASK_AGAIN_SECONDS", ())
     monkeypatch.setattr(names, "_TIMEOUT_SECONDS", 0.3)
     port = server(lambda question: [b"", b"\x00\x00" + reply(question)[2:], question])
@@ -108,7 +108,7 @@ def test_another_answer_or_the_question_itself_counts_for_nothing(server, monkey
     ]
 
 
-def test_all_are_asked_at_the_same_time(server, monkeypatch):
+def test_all_servers_are_queried_concurrently(server, monkeypatch):
     monkeypatch.setattr(names, "_TIMEOUT_SECONDS", 3.0)
     started = time.monotonic()
     port = server(lambda _question: [])
@@ -136,11 +136,11 @@ def test_all_are_asked_at_the_same_time(server, monkeypatch):
         ("# options timeout:1\nsearch timeout:1", (5, 2)),
     ],
 )
-def test_the_options_of_glibc(options, expected):
+def test_resolv_conf_options_are_parsed_as_glibc_does(options, expected):
     assert names.Resolver.of(f"nameserver 127.0.0.1\n{options}\n") == expected
 
 
-def test_an_answer_that_glibc_waits_for_is_slow_but_not_missing(server, monkeypatch, tmp_path):
+def test_response_within_glibcs_timeout_is_slow_but_not_missing(server, monkeypatch, tmp_path):
     asked = []
 
     def late(question):
@@ -178,7 +178,7 @@ def test_the_wait_has_a_limit(server, monkeypatch):
     assert found["error"] == "no answer after 0.2 s"
 
 
-def test_nobody_there_and_no_address():
+def test_closed_port_and_invalid_addresses_are_reported():
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as closed:
         closed.bind(("127.0.0.1", 0))
         port = closed.getsockname()[1]
@@ -192,7 +192,7 @@ def test_nobody_there_and_no_address():
 
 @pytest.fixture
 def asked(monkeypatch):
-    """The addresses that are asked."""
+    """The list of name server addresses that the probe queries."""
     found = []
 
     def ask(addresses, resolver):
@@ -210,7 +210,7 @@ def write(root, **texts):
         path.write_text(text, encoding="utf-8")
 
 
-def test_those_behind_systemd_resolved_are_asked_too(tmp_path, asked):
+def test_upstream_servers_of_systemd_resolved_are_queried_too(tmp_path, asked):
     write(
         tmp_path,
         **{
@@ -223,7 +223,7 @@ def test_those_behind_systemd_resolved_are_asked_too(tmp_path, asked):
     assert asked == ["127.0.0.53", "10.0.0.1", "10.0.0.2"]
 
 
-def test_without_resolved_its_file_counts_for_nothing(tmp_path, asked):
+def test_systemd_resolved_file_is_ignored_if_the_stub_is_not_used(tmp_path, asked):
     write(
         tmp_path,
         **{
@@ -236,7 +236,7 @@ def test_without_resolved_its_file_counts_for_nothing(tmp_path, asked):
     assert asked == ["10.0.0.9"]
 
 
-def test_no_file_is_no_name_server_and_an_unreadable_one_is_not_known(tmp_path, asked):
+def test_missing_resolv_conf_means_no_servers_and_unreadable_means_unknown(tmp_path, asked):
     (tmp_path / "etc").mkdir()
     assert names.collect({}, tmp_path) == {"servers": []}
 

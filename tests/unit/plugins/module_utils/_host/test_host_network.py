@@ -8,7 +8,7 @@ import json
 
 from ansible_collections.k8n.cluster.plugins.module_utils._host.network import parse
 
-# ip 6.15 on Debian 13, in a container
+# Output of ip 6.15 on Debian 13, in a container.
 ADDRESSES = """[{"ifindex":1,"ifname":"lo","flags":["LOOPBACK","UP","LOWER_UP"],"mtu":65536,"qdisc":"noqueue",
 "operstate":"UNKNOWN","group":"default","txqlen":1000,"link_type":"loopback","address":"00:00:00:00:00:00",
 "broadcast":"00:00:00:00:00:00","addr_info":[{"family":"inet","local":"127.0.0.1","prefixlen":8,"scope":"host",
@@ -23,7 +23,7 @@ ROUTES = """[{"dst":"default","gateway":"10.102.1.1","dev":"eth0","flags":[]},{"
 ETH0 = {"name": "eth0", "mac": "a6:15:ed:5f:eb:d1", "mtu": 1500, "addresses": ["10.102.1.11/24"]}
 
 
-def test_what_ip_prints():
+def test_ip_output_is_parsed():
     assert parse(ADDRESSES, [ROUTES, "[]"]) == {
         "interfaces": [ETH0],
         "routes": [{"to": "10.102.1.0/24", "via": None, "dev": "eth0"}],
@@ -32,20 +32,20 @@ def test_what_ip_prints():
     }
 
 
-def test_no_route_at_all_is_known():
+def test_empty_routing_table_is_empty_and_not_unknown():
     found = parse(ADDRESSES, ["", None])
 
     assert (found["routes"], found["default"]) == ([], None)
 
 
-def test_nothing_known():
+def test_missing_or_invalid_output_gives_unknown_values():
     nothing = {"interfaces": None, "routes": None, "default": None, "complete": True}
 
     assert parse(None, [None, None]) == nothing
     assert parse("not JSON", ["{}", "["]) == nothing
 
 
-def test_strange_entries_are_passed_over():
+def test_malformed_entries_are_skipped():
     found = parse(
         '[1, {"ifname": "x", "addr_info": 7}, {"addr_info": [{"local": "so"}, 3]}]', ["[2]"]
     )
@@ -53,7 +53,7 @@ def test_strange_entries_are_passed_over():
     assert (found["interfaces"], found["routes"]) == ([], [])
 
 
-def test_the_default_route_is_the_one_of_ipv4_with_the_lowest_metric():
+def test_default_route_prefers_ipv4_and_the_lowest_metric():
     routes = [
         {"dst": "default", "gateway": "10.0.0.9", "dev": "wlan0", "metric": 600},
         {"dst": "default", "gateway": "10.0.0.1", "dev": "eth0", "metric": 100},
@@ -68,7 +68,7 @@ def test_the_default_route_is_the_one_of_ipv4_with_the_lowest_metric():
     }
 
 
-def test_one_of_several_ways_and_none():
+def test_multipath_route_uses_its_first_hop_and_blackholes_are_skipped():
     hops = [{"gateway": "10.0.0.1", "dev": "eth0"}, {"gateway": "10.0.1.1", "dev": "eth1"}]
     routes = [
         {"dst": "default", "nexthops": hops},
@@ -81,7 +81,7 @@ def test_one_of_several_ways_and_none():
     assert found["routes"] == []
 
 
-def test_the_pods_of_a_live_cluster_are_left_out():
+def test_pod_and_service_interfaces_are_left_out():
     addresses = [
         {"ifname": "cali1234abcd567", "addr_info": [{"local": "10.233.1.1", "prefixlen": 32}]},
         {"ifname": "kube-ipvs0", "addr_info": [{"local": "10.233.0.1", "prefixlen": 32}] * 900},
@@ -100,7 +100,7 @@ def test_the_pods_of_a_live_cluster_are_left_out():
     ]
 
 
-def test_too_many_to_return():
+def test_long_lists_are_truncated_and_marked_incomplete():
     many = [{"local": f"10.0.0.{number}", "prefixlen": 24} for number in range(1, 30)]
     found = parse(json.dumps([{"ifname": "eth0", "addr_info": many}]), ["[]"])
 

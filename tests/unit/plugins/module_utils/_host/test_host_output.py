@@ -11,35 +11,35 @@ from ansible_collections.k8n.cluster.plugins.module_utils._commands import Comma
 from ansible_collections.k8n.cluster.plugins.module_utils._host.output import output
 
 
-def test_what_is_printed_is_text_whatever_it_is():
+def test_invalid_utf8_in_the_output_is_replaced():
     assert output(["printf", r"a\377b"], 5.0) == "a�b"
 
 
-def test_missing_or_failed_says_nothing():
+def test_missing_or_failed_command_returns_none():
     assert output(["/nowhere/program"], 5.0) is None
     assert output(["sh", "-c", "echo half; exit 3"], 5.0) is None
 
 
-def test_half_of_too_much_is_not_taken_for_all():
+def test_output_over_the_limit_returns_none_instead_of_a_part():
     assert output(["sh", "-c", "echo 1234"], 5.0, limit=5) == "1234\n"
     assert output(["sh", "-c", "echo 12345"], 5.0, limit=5) is None
 
 
-def test_without_end_there_is_an_end():
+def test_endless_output_is_stopped():
     assert output(["yes"], 5.0, limit=1000) is None
 
 
-def test_what_hangs_is_ended_in_time(tmp_path):
+def test_hanging_command_is_killed_in_time(tmp_path):
     started = time.monotonic()
 
     with pytest.raises(CommandTimeoutError):
         output(["sh", "-c", f"echo $$ > {tmp_path}/pid; exec sleep 60"], 0.5)
     assert time.monotonic() - started < 30
     pid = (tmp_path / "pid").read_text(encoding="utf-8").strip()
-    # Ended and waited for.
+    # The process was killed and reaped.
     assert output(["kill", "-0", pid], 5.0) is None
 
 
-def test_what_closes_its_output_and_hangs_is_ended_too():
+def test_command_that_closes_its_output_and_hangs_is_killed():
     with pytest.raises(CommandTimeoutError):
         output(["sh", "-c", "exec >&-; sleep 60"], 0.1)

@@ -60,7 +60,7 @@ def process(root, pid, name, command, started):
     (folder / "stat").write_text(f"{pid} ({name}) S {'0 ' * 18}{ticks} 0\n", encoding="utf-8")
 
 
-def test_whole_and_broken(host):
+def test_broken_packages_are_listed(host):
     assert packages.collect({}, host) == {
         "dpkg": True,
         "users": [],
@@ -69,12 +69,12 @@ def test_whole_and_broken(host):
     }
 
 
-def test_interrupted(host):
+def test_interrupted_dpkg_run_is_detected(host):
     (host / "var/lib/dpkg/updates/0003").touch()
     assert packages.collect({}, host)["interrupted"] is True
 
 
-def test_another_family(tmp_path):
+def test_host_without_dpkg_gives_unknown_values(tmp_path):
     assert packages.collect({}, tmp_path) == {
         "dpkg": False,
         "users": None,
@@ -83,7 +83,7 @@ def test_another_family(tmp_path):
     }
 
 
-def test_who_has_the_lock(host):
+def test_holder_of_the_dpkg_lock_is_reported(host):
     lock = host / "var/lib/dpkg/lock-frontend"
     code = (
         "import fcntl, sys; file = open(sys.argv[1], 'w'); fcntl.lockf(file, fcntl.LOCK_EX); "
@@ -107,7 +107,7 @@ def test_who_has_the_lock(host):
     assert packages.collect({}, host)["users"] == []
 
 
-def test_an_unattended_upgrade_that_has_no_lock_yet(host):
+def test_unattended_upgrade_is_reported_before_it_takes_the_lock(host):
     process(host, 40, "unattended-upgr", "python3 /usr/bin/unattended-upgrade", 4990)
     process(
         host,
@@ -122,7 +122,7 @@ def test_an_unattended_upgrade_that_has_no_lock_yet(host):
     ]
 
 
-def test_a_login_may_not_see_the_locks(host, monkeypatch):
+def test_lock_holders_are_unknown_without_permission(host, monkeypatch):
     def refuse(_path):
         raise PermissionError(13, "Permission denied")
 
@@ -130,7 +130,7 @@ def test_a_login_may_not_see_the_locks(host, monkeypatch):
     assert packages.collect({}, host)["users"] is None
 
 
-def test_a_holder_that_is_not_to_be_seen(host, monkeypatch):
+def test_lock_with_an_invisible_holder_is_still_reported(host, monkeypatch):
     monkeypatch.setattr(packages, "holder", lambda _path: 0)
     assert packages.collect({}, host)["users"] == [
         {"pid": None, "process": None, "seconds": None, "what": "/var/lib/dpkg/lock-frontend"}

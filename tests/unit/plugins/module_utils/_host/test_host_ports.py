@@ -27,7 +27,7 @@ def line(local, inode, state="0A", remote="00000000:0000"):
 
 @pytest.fixture
 def host(tmp_path):
-    """Makes a host's /proc of the lines of its tables."""
+    """Return a function that writes the given socket tables to a fake /proc/net."""
 
     def make(**tables):
         for name in ("tcp", "udp"):
@@ -57,9 +57,9 @@ def entry(port, protocol, address, process_=None, pid=None, unit=None):
     }  # fmt: skip
 
 
-def test_by_whom(host):
+def test_used_ports_are_reported_with_their_process(host):
     root = host(
-        # 0x192B is 6443, 0x2811 10257, 0x12B5 4789
+        # 0x192B is 6443, 0x2811 is 10257, and 0x12B5 is 4789.
         tcp=line("0100007F:192B", 11) + line("00000000:0016", 12),
         tcp6=line("00000000000000000000000001000000:2811", 13)
         + line("00000000000000000000000000000000:2811", 14),
@@ -78,7 +78,7 @@ def test_by_whom(host):
     }
 
 
-def test_a_connection_takes_no_port(host):
+def test_established_connection_does_not_count_as_a_used_port(host):
     root = host(
         tcp=line("0100007F:192B", 11, "01", "0100007F:C000"), udp=line("00000000:12B5", 9, "01")
     )
@@ -86,25 +86,25 @@ def test_a_connection_takes_no_port(host):
     assert ports.collect(WANTED, root) == {"taken": []}
 
 
-def test_strange_lines_are_passed_over(host):
+def test_malformed_lines_are_skipped(host):
     root = host(tcp="\n   0: what\n" + line("XY:192B", 1) + line("00000000:192B", 2))
 
     assert ports.collect(WANTED, root) == {"taken": [entry(6443, "tcp", "0.0.0.0")]}
 
 
-def test_no_tables_and_nothing_wanted(host, tmp_path):
+def test_missing_tables_are_unknown_and_no_requested_ports_are_empty(host, tmp_path):
     assert ports.collect(WANTED, tmp_path) == {"taken": None}
     assert ports.collect({}, host(tcp=line("00000000:192B", 2))) == {"taken": []}
 
 
-def test_what_is_no_table_is_not_known(host):
+def test_invalid_table_gives_an_unknown_result(host):
     root = host()
     (root / "proc/net/tcp").write_text("\0" * 100, encoding="utf-8")
 
     assert ports.collect(WANTED, root) == {"taken": None}
 
 
-def test_this_machine():
+def test_real_listening_socket_is_found():
     with socket.socket() as listening:
         listening.bind(("127.0.0.1", 0))
         listening.listen()

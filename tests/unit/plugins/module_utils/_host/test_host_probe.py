@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What node_probe tells the collectors beside what its action plugin wants of them."""
+"""Test the values that node_probe adds to the action plugin's request before it runs the collectors."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._sudo_check import hid
 
 
 @pytest.mark.parametrize(("given", "more"), [(None, {}), ('{"ports": []}', {"ports": []})])
-def test_what_only_the_login_sees(
+def test_ssh_user_and_its_remote_tmp_are_added_to_the_request(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, given: str | None, more: dict[str, object]
 ) -> None:
     monkeypatch.setenv("HOME", str(tmp_path))

@@ -33,19 +33,19 @@ def write(path, text=""):
         ("", None),
     ],
 )  # fmt: skip
-def test_the_unit_of_a_process(tmp_path, cgroup, unit):
+def test_systemd_unit_is_read_from_the_cgroup(tmp_path, cgroup, unit):
     write(tmp_path / "7/comm", "some (name)\n")
     write(tmp_path / "7/cgroup", cgroup)
 
     assert processes.process(7, tmp_path) == processes.Process(7, "some (name)", unit)
 
 
-def test_a_process_that_has_ended(tmp_path):
+def test_exited_process_gives_none(tmp_path):
     assert processes.process(7, tmp_path) is None
     assert processes.seconds(7, tmp_path) is None
 
 
-def test_commands(tmp_path):
+def test_command_lines_are_found_by_process_name(tmp_path):
     write(tmp_path / "7/comm", "unattended-upgr\n")
     write(tmp_path / "7/cmdline", "python3\0/usr/bin/unattended-upgrade\0")
     write(tmp_path / "8/comm", "sh\n")
@@ -57,20 +57,20 @@ def test_commands(tmp_path):
     assert list(processes.commands("sh", tmp_path / "nowhere")) == []
 
 
-def test_how_long_a_process_has_been_there():
+def test_process_age_is_measured():
     before = time.monotonic()
     with subprocess.Popen(["sleep", "60"]) as started:
         try:
             time.sleep(1.2)
             found = processes.seconds(started.pid, PROC)
             assert found is not None
-            # In whole seconds, of a clock with steps of its own.
+            # The age is in whole seconds, and the kernel's clock is coarse.
             assert 1 <= found <= time.monotonic() - before + 1
         finally:
             started.kill()
 
 
-def test_a_name_with_brackets_and_a_strange_stat(tmp_path):
+def test_stat_parsing_handles_parentheses_and_short_lines(tmp_path):
     write(tmp_path / "uptime", "1000.50 3000.00\n")
     ticks = os.sysconf("SC_CLK_TCK")
     write(tmp_path / "7/stat", f"7 (a) b (c) S {' '.join(['0'] * 18)} {900 * ticks} 0\n")
@@ -89,17 +89,17 @@ def test_a_name_with_brackets_and_a_strange_stat(tmp_path):
         ("1:name=systemd:/podman/n1/init.scope\n", "sys/fs/cgroup/systemd/podman/n1/system.slice"),
     ],
 )  # fmt: skip
-def test_units_that_run(tmp_path, of_systemd, folder):
+def test_running_units_are_found_in_every_cgroup_layout(tmp_path, of_systemd, folder):
     write(tmp_path / "proc/1/cgroup", of_systemd)
     (tmp_path / folder / "etcd.service").mkdir(parents=True)
     (tmp_path / folder / "ssh.service").mkdir()
-    # Of another systemd, in a container of this host.
+    # A unit of another systemd, in a container on this host.
     (tmp_path / "sys/fs/cgroup/other/system.slice/kubelet.service").mkdir(parents=True)
 
     assert processes.running(UNITS, tmp_path) == ["etcd.service"]
 
 
-def test_without_systemd_nothing_is_known(tmp_path):
+def test_running_units_are_unknown_without_systemd(tmp_path):
     write(tmp_path / "proc/1/cgroup", "0::/\n")
     (tmp_path / "sys/fs/cgroup/system.slice").mkdir(parents=True)
 

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What real systems said, which no host of the lab or not every one says; where each is from stands beside it."""
+"""Test the collectors with output recorded on real systems, which the lab hosts do not all produce.
+
+The source of each recording is noted next to it.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +31,7 @@ def put(root, path, name):
     (root / path).write_text(text(name), encoding="utf-8")
 
 
-def test_the_modules_of_debians_kernel_for_clouds(tmp_path):
+def test_modules_of_debians_cloud_kernel_are_classified(tmp_path):
     for name in ("builtin", "dep"):
         put(tmp_path, f"lib/modules/6.1.0/modules.{name}", f"modules.{name}.txt")
     loadable = ["br_netfilter", "nf_conntrack", "ip_vs", "ip_vs_rr", "dummy", "vxlan", "overlay"]
@@ -40,22 +43,22 @@ def test_the_modules_of_debians_kernel_for_clouds(tmp_path):
     assert found["modules"] == {
         **dict.fromkeys(loadable, "loadable"),
         "rng_core": "builtin",
-        # Gone since Linux 4.19.
+        # Removed in Linux 4.19.
         "nf_conntrack_ipv4": None,
     }
 
 
-def test_cgroups_of_version_1_beside_those_of_version_2(tmp_path):
+def test_hybrid_cgroups_count_as_version_1(tmp_path):
     put(tmp_path, "proc/self/mountinfo", "mountinfo-hybrid.txt")
 
     assert system.collect({}, tmp_path)["cgroup"] == 1
 
 
-def test_what_dpkg_calls_packages_that_are_not_whole():
+def test_broken_packages_are_found_in_a_real_dpkg_status():
     assert packages.broken(text("dpkg-status.txt")) == ["unpacked", "half-configured", "torn"]
 
 
-def test_ports_that_are_taken(tmp_path):
+def test_used_ports_are_found_in_real_socket_tables(tmp_path):
     for name in ("tcp", "tcp6", "udp"):
         put(tmp_path, f"proc/net/{name}", f"proc-net-{name}.txt")
     wanted = [("tcp", 6443), ("tcp", 10257), ("tcp", 10259), ("tcp", 10250), ("udp", 4789)]
@@ -72,7 +75,7 @@ def test_ports_that_are_taken(tmp_path):
     ]
 
 
-def test_the_limits_of_sshd():
+def test_limits_are_parsed_from_real_sshd_output():
     assert sshd.parse(text("sshd-T.txt")) == {
         "max_sessions": 10,
         "max_startups": {"start": 200, "rate": 30, "full": 400},

@@ -25,8 +25,8 @@ def make(root, *paths, text=""):
         path.write_text(text, encoding="utf-8")
 
 
-def test_a_fresh_host(host):
-    # The folders that Kubespray's first steps and Podman make.
+def test_fresh_host_has_no_leftovers(host):
+    # The first steps of Kubespray, and Podman, create these directories.
     for folder in ("etc/kubernetes", "etc/cni/net.d", "var/lib/etcd", "var/lib/calico"):
         (host / folder).mkdir(parents=True)
     make(host, "/etc/cni/net.d/87-podman-bridge.conflist", "/etc/cni/net.d/cni.lock")
@@ -34,7 +34,7 @@ def test_a_fresh_host(host):
     assert remains.collect({}, host) == {"paths": [], "units": [], "node_name": None}
 
 
-def test_a_live_node(host):
+def test_files_and_units_of_a_live_node_are_found(host):
     for unit in ("kubelet", "etcd", "containerd"):
         (host / f"sys/fs/cgroup/system.slice/{unit}.service").mkdir()
     make(host, "/etc/kubernetes/kubelet.env", text=ENV)
@@ -58,7 +58,7 @@ def test_a_live_node(host):
     }
 
 
-def test_others(host):
+def test_other_kubernetes_distributions_are_found(host):
     (host / "sys/fs/cgroup/system.slice/k3s.service").mkdir()
     make(host, "/etc/rancher/k3s/k3s.yaml", "/var/lib/k0s/x")
 
@@ -67,5 +67,5 @@ def test_others(host):
     assert found["units"] == ["k3s.service"]
 
 
-def test_without_systemd_what_runs_is_not_known(tmp_path):
+def test_running_units_are_unknown_without_systemd(tmp_path):
     assert remains.collect({}, tmp_path)["units"] is None

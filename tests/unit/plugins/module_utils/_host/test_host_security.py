@@ -20,7 +20,7 @@ def write(root, **texts):
         path.write_text(text, encoding="utf-8")
 
 
-def test_ubuntu(tmp_path):
+def test_apparmor_is_detected_on_ubuntu(tmp_path):
     write(
         tmp_path,
         **{
@@ -39,7 +39,7 @@ def test_ubuntu(tmp_path):
 
 
 @pytest.mark.parametrize(("enforce", "mode"), [("1", "enforcing"), ("0", "permissive")])
-def test_alma(tmp_path, enforce, mode):
+def test_selinux_mode_is_detected_on_almalinux(tmp_path, enforce, mode):
     write(tmp_path, **{"sys/fs/selinux/enforce": enforce, "etc/os-release": ALMA})
     (tmp_path / "sys/module").mkdir()
 
@@ -51,7 +51,7 @@ def test_alma(tmp_path, enforce, mode):
     }
 
 
-def test_switched_off_and_not_known(tmp_path):
+def test_apparmor_disabled_differs_from_unknown(tmp_path):
     assert security.collect({}, tmp_path)["apparmor"] is None
 
     write(tmp_path, **{"sys/module/apparmor/parameters/enabled": "N\n"})

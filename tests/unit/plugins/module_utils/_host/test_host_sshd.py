@@ -15,7 +15,7 @@ LIMITS = {"max_sessions": 10, "max_startups": {"start": 10, "rate": 30, "full": 
 
 @pytest.fixture
 def script(tmp_path):
-    """Puts a shell script in the place of sshd."""
+    """Return a function that writes a shell script to stand in for sshd."""
 
     def make(name, text):
         path = tmp_path / name
@@ -37,11 +37,11 @@ def script(tmp_path):
         ("xmaxsessions 10\nmaxstartups 10:30:100\n", None),
     ],
 )
-def test_parse(text, found):
+def test_limits_are_parsed_only_from_complete_output(text, found):
     assert sshd.parse(text) == found
 
 
-def test_the_limits_of_the_login(script, tmp_path, monkeypatch):
+def test_limits_are_queried_for_the_ssh_user(script, tmp_path, monkeypatch):
     text = f'echo "$@" > {tmp_path}/args\nprintf "maxsessions 7\\nmaxstartups 1:2:3\\n"'
     monkeypatch.setattr(sshd, "_SSHD", str(script("sshd", text)))
 
@@ -54,13 +54,13 @@ def test_the_limits_of_the_login(script, tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("text", ["exit 1", f"printf '{PRINTED}'; exit 1", "echo nothing"])
-def test_an_sshd_that_does_not_say_is_no_error(script, monkeypatch, text):
+def test_failing_sshd_gives_unknown_limits(script, monkeypatch, text):
     monkeypatch.setattr(sshd, "_SSHD", str(script("sshd", text)))
 
     assert sshd.collect({}) == {"limits": None}
 
 
-def test_no_sshd_is_no_error(monkeypatch, tmp_path):
+def test_missing_sshd_gives_unknown_limits(monkeypatch, tmp_path):
     monkeypatch.setattr(sshd, "_SSHD", str(tmp_path / "none"))
 
     assert sshd.collect({}) == {"limits": None}

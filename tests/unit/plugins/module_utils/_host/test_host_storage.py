@@ -12,7 +12,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._host import mounts, storage
 
-# Recorded on Debian 13, shortened; the last one lies over the one before it.
+# Recorded on Debian 13 and shortened. The second mount on /opt hides the first.
 MOUNTINFO = """24 1 254:1 / / rw,relatime shared:1 - ext4 /dev/vda1 rw,errors=remount-ro
 25 24 0:22 / /proc rw,nosuid,nodev,noexec,relatime shared:2 - proc proc rw
 40 24 0:35 / /tmp rw,nosuid,nodev,noexec shared:20 - tmpfs tmpfs rw,size=1007192k
@@ -35,7 +35,7 @@ garbage
         ("/srv/two words/x", "/srv/two words", "ext4"),
     ],
 )
-def test_the_mount_of_a_path(path, point, kind):
+def test_path_is_matched_to_its_mount(path, point, kind):
     mount = mounts.of_path(mounts.parse(MOUNTINFO), path)
 
     assert mount is not None
@@ -49,11 +49,11 @@ def test_a_later_mount_hides_an_earlier_one():
     assert "noexec" in mount.options
 
 
-def test_nothing_is_mounted():
+def test_empty_mount_table_gives_none():
     assert mounts.of_path(mounts.parse(""), "/") is None
 
 
-def test_collect(tmp_path, monkeypatch):
+def test_space_and_inodes_are_collected_once_per_mount(tmp_path, monkeypatch):
     asked = []
 
     def statvfs(path):
@@ -106,7 +106,7 @@ def test_collect(tmp_path, monkeypatch):
     }
 
 
-def test_what_cannot_be_read_is_not_known(tmp_path, monkeypatch):
+def test_unreadable_mount_gives_unknown_values(tmp_path, monkeypatch):
     def statvfs(_path):
         raise PermissionError
 
@@ -120,7 +120,7 @@ def test_what_cannot_be_read_is_not_known(tmp_path, monkeypatch):
     assert set(found["mounts"]["?"].values()) == {None}
 
 
-def test_a_directory_behind_a_link_lies_where_the_link_leads(tmp_path):
+def test_symlinked_directory_is_on_the_mount_of_its_target(tmp_path):
     (tmp_path / "disk").mkdir()
     (tmp_path / "etcd").symlink_to(tmp_path / "disk")
     (tmp_path / "proc/self").mkdir(parents=True)
@@ -132,7 +132,7 @@ def test_a_directory_behind_a_link_lies_where_the_link_leads(tmp_path):
     assert found["places"]["etcd"]["mount"] == f"{tmp_path}/disk"
 
 
-def test_where_ansible_puts_its_files(tmp_path, monkeypatch):
+def test_remote_tmp_is_checked_at_its_nearest_existing_parent(tmp_path, monkeypatch):
     monkeypatch.setenv("HOME", str(tmp_path))
     (tmp_path / ".ansible").mkdir()
     monkeypatch.setattr(os, "access", lambda path, _how: not path.endswith(".ansible"))
@@ -147,7 +147,7 @@ def test_where_ansible_puts_its_files(tmp_path, monkeypatch):
     assert storage.remote_tmp("/nowhere/x")["above"] == "/"
 
 
-def test_there_is_room_for_modules_and_nothing_is_left_of_the_question(monkeypatch, tmp_path):
+def test_temporary_directory_check_leaves_no_file(monkeypatch, tmp_path):
     monkeypatch.setenv("TMPDIR", str(tmp_path))
 
     storage.room_for_modules()
@@ -155,7 +155,7 @@ def test_there_is_room_for_modules_and_nothing_is_left_of_the_question(monkeypat
     assert list(tmp_path.iterdir()) == []
 
 
-def test_a_file_system_without_files_that_have_no_name(monkeypatch):
+def test_file_system_without_o_tmpfile_is_supported(monkeypatch):
     opened = os.open
 
     def without(path, flags, *mode):
@@ -169,7 +169,7 @@ def test_a_file_system_without_files_that_have_no_name(monkeypatch):
     storage.room_for_modules()
 
 
-def test_no_room_for_modules(monkeypatch):
+def test_full_temporary_directory_raises(monkeypatch):
     def full(*_arguments):
         raise OSError(errno.ENOSPC, "full")
 

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._host import system
 from ansible_collections.k8n.cluster.plugins.module_utils._host.container import container
 
-# Recorded on each of these systems.
+# The content of os-release on each system, and the expected result.
 OS_RELEASES = {
     "debian 12": (
         'PRETTY_NAME="Debian GNU/Linux 12 (bookworm)"\nNAME="Debian GNU/Linux"\nVERSION_ID="12"\n'
@@ -64,13 +64,13 @@ def write(root, **texts):
 
 
 @pytest.mark.parametrize("name", OS_RELEASES)
-def test_os_release(name):
+def test_os_release_is_parsed(name):
     content, found = OS_RELEASES[name]
 
     assert system.os_release(content) == found
 
 
-def test_collect(tmp_path, monkeypatch):
+def test_system_properties_are_collected(tmp_path, monkeypatch):
     monkeypatch.setattr(system, "_can_set", lambda name: name in ("C.UTF-8", "de_DE.UTF-8"))
     monkeypatch.setattr(os, "cpu_count", lambda: 2)
     write(
@@ -81,7 +81,7 @@ def test_collect(tmp_path, monkeypatch):
         proc__1__comm="systemd\n",
         proc__self__mountinfo=CGROUP2,
     )
-    # Where there is no /etc/os-release.
+    # There is no /etc/os-release, so /usr/lib/os-release is read.
     (tmp_path / "run/systemd/system").mkdir(parents=True)
     (tmp_path / "run/nologin").write_text("\nSystem is going down.\n\n", encoding="utf-8")
     (tmp_path / "usr/lib").mkdir(parents=True)
@@ -110,7 +110,7 @@ def test_collect(tmp_path, monkeypatch):
     }
 
 
-def test_a_host_without_any_of_it(tmp_path, monkeypatch):
+def test_missing_system_files_give_unknown_values(tmp_path, monkeypatch):
     monkeypatch.setattr(system, "_can_set", lambda _name: False)
 
     found = system.collect({}, tmp_path)
@@ -128,25 +128,25 @@ def test_a_host_without_any_of_it(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     ("mountinfo", "version"), [(CGROUP2, 2), (HYBRID, 1), (SYSFS_ONLY, None), ("garbage", None)]
 )
-def test_the_version_of_cgroups(tmp_path, mountinfo, version):
+def test_cgroup_version_is_read_from_mountinfo(tmp_path, mountinfo, version):
     write(tmp_path, proc__self__mountinfo=mountinfo)
 
     assert system.collect({}, tmp_path)["cgroup"] == version
 
 
-def test_no_swap_is_something_else_than_not_known(tmp_path):
+def test_no_swap_is_an_empty_list_and_not_unknown(tmp_path):
     write(tmp_path, proc__swaps=SWAPS.splitlines(keepends=True)[0])
 
     assert system.collect({}, tmp_path)["swap"] == []
 
 
-def test_what_is_no_list_of_swap_is_not_known(tmp_path):
+def test_invalid_swap_list_is_unknown(tmp_path):
     write(tmp_path, proc__swaps="\0" * 100)
 
     assert system.collect({}, tmp_path)["swap"] is None
 
 
-def test_a_locale_that_this_host_has_not():
+def test_missing_locale_is_detected():
     assert system._can_set("C")
     assert not system._can_set("xx_YY.UTF-8")
     assert not system._can_set("a" * 10000)
@@ -161,7 +161,7 @@ def test_a_locale_that_this_host_has_not():
         ("run__systemd__notify", "", None),
     ],
 )
-def test_container(tmp_path, path, text, kind):
+def test_container_type_is_detected(tmp_path, path, text, kind):
     write(tmp_path, **{path: text})
 
     assert container(tmp_path) == kind

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every collector that runs a command retries it after a timeout, then reports it. The commands are mock scripts."""
+"""Test that collectors retry a command after a timeout, then report it. The commands are mock scripts."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def command(tmp_path, monkeypatch):
 
 @pytest.fixture
 def slow(command, monkeypatch):
-    """Installs a command that misses the first limit, and meets the second even on a busy machine."""
+    """Return an installer for a command that misses the first timeout but meets the retry's, even under load."""
     for module in (_commands, output):
         monkeypatch.setattr(module, "RETRY_FACTOR", 1000)
     return lambda name, text: command(name, f"sleep 0.2; echo '{text}'")

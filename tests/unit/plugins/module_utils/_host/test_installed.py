@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a host holds, read from its files."""
+"""Test how the installed components and keys of a host are read from its files."""
 
 from __future__ import annotations
 
@@ -55,11 +55,11 @@ def test_missing_inputs_are_found_and_files_created_at_start_are_not(tmp_path):
     )
 
 
-def test_a_blank_host_holds_nothing(tmp_path):
+def test_blank_host_has_nothing_installed(tmp_path):
     assert not any(installed.collect({}, tmp_path).values())
 
 
-def test_an_encryption_key_is_its_provider_name_and_secret_in_any_layout():
+def test_encryption_key_digest_covers_provider_name_and_secret_in_any_layout():
     text = "- secretbox:\n    keys:\n    - name: key\n      secret: YWJj\n- identity: {}\n"
     (digest,) = installed.encryption_keys(text)
     keys = [{"secret": "bmV3", "name": "new"}, {"secret": "YWJj", "name": "key"}]

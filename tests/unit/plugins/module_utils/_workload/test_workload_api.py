@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which requests are repeated, with MOCK responses."""
+"""Test which API requests are retried, with mock responses."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def test_a_write_outlasts_the_restart_of_an_etcd_member(api, errors, last):
     ("error", "requests"),
     [(RESET, 4), (EXISTS, 1), (ApiError("etcdserver: mvcc: database space exceeded", 500), 1)],
 )
-def test_a_lasting_error_is_reported(api, error, requests):
+def test_persistent_error_is_reported(api, error, requests):
     api._send.side_effect = error
     with pytest.raises(ApiError):
         api.request("POST", "/pods", BODY)

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The probes over loopback. tests/integration/test_workload_network.py runs them between network namespaces."""
+"""Test the workload probes over loopback.
+
+tests/integration/test_workload_network.py runs them between network namespaces.
+"""
 
 from __future__ import annotations
 
@@ -66,7 +69,7 @@ def test_a_lookup_must_return_the_address_of_the_service(over_tcp, expected, cod
         )
 
 
-def test_the_cluster_domain_is_that_of_the_pod():
+def test_cluster_domain_is_read_from_the_pods_resolv_conf():
     content = (
         "search ns.svc.k8s.example svc.k8s.example\nnameserver 169.254.25.10\noptions ndots:5\n"
     )

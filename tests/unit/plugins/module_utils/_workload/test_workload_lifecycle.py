@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Creating and deleting the workload, against a MOCK of the API server. tests/e2e has the real one."""
+"""Test creating and deleting the test workload, against a mock API server. tests/e2e uses a real one."""
 
 from __future__ import annotations
 
@@ -122,7 +122,7 @@ def test_each_ready_node_runs_only_its_own_image_and_preempts_nothing():
         ("etcdserver: mvcc: database space exceeded", "api_failed"),
     ],
 )
-def test_a_policy_is_told_from_a_fault(message, state):
+def test_admission_rejection_is_distinguished_from_an_api_failure(message, state):
     first = create(MockApi(lambda _path, _body: ApiError(message)))["pods"][0]
 
     assert (first["state"], first["reason"]) == (state, message)
@@ -221,7 +221,7 @@ def test_only_test_namespaces_are_deleted():
         (container(waiting={"reason": "ErrImagePull"}), None, "skipped", 5),
     ],
 )
-def test_a_stuck_pod_is_attributed_and_waited_for_only_while_that_can_help(
+def test_stuck_pod_gets_a_reason_and_is_waited_for_only_while_that_can_help(
     monkeypatch, status, warning, state, seconds
 ):
     slept = []
