@@ -69,7 +69,7 @@ def to_record(
     elif before is not None and (changed := chosen.changed(before)):
         roles = Roles(chosen.root)
         for name, on in changed.items():
-            if (_off(name, on, chosen, roles) and name not in in_effect) or (
+            if (_disabled_addon(name, on, chosen, roles) and name not in in_effect) or (
                 roles.reach(name).upgrades and not chosen.values(on[0]).flag(UPGRADE_SETUP)
             ):
                 kept[name] = on
@@ -81,7 +81,7 @@ def to_record(
     return hosts
 
 
-def _off(
+def _disabled_addon(
     name: str, hosts: Sequence[str], chosen: History, roles: Roles
 ) -> tuple[str, list[str]] | None:
     """Return the add-on that this variable disables and its manifest directories, or None."""
@@ -129,9 +129,9 @@ def find(
     reached: dict[str, Reach] = {}
     refused, elsewhere = [], []
     for name, hosts in [*changed.items()]:
-        if name not in removable and (addon := _off(name, hosts, chosen, roles)):
+        if name not in removable and (addon := _disabled_addon(name, hosts, chosen, roles)):
             config = str(chosen.values(hosts[0]).text("kube_config_dir"))
-            refused.append(_stays(name, *addon, config))
+            refused.append(_leftover_addon(name, *addon, config))
         elif (reach := selection.reach(name)).tags != frozenset():
             reached[name] = reach
         else:
@@ -146,7 +146,7 @@ def come_too(names: Iterable[str]) -> str:
     return f"The same run applies the changed settings: {some(names)}."
 
 
-def _stays(name: str, addon: str, folders: Sequence[str], config: str) -> Refusal:
+def _leftover_addon(name: str, addon: str, folders: Sequence[str], config: str) -> Refusal:
     places = " and ".join(f"{config}/addons/{folder}" for folder in folders)
     # No delete command is offered: other workloads may need the add-on's namespace or data.
     what = f"the resources listed in {places} on the first control plane host" if places else "it"

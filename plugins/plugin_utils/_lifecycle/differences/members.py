@@ -81,7 +81,11 @@ def change(
             leave[name] = member_id
         else:
             strangers[member_id] = ", ".join(sorted(where))
-    if known == wanted and not (join or leave or strangers) and _told(cluster, host_at, wanted):
+    if (
+        known == wanted
+        and not (join or leave or strangers)
+        and _endpoints_match(cluster, host_at, wanted)
+    ):
         return None
     stay = tuple(host for host in wanted if host not in join)
     return Change(wanted, heads, stay, join, dict(sorted(leave.items())), strangers)
@@ -93,7 +97,7 @@ def _host_at(cluster: Cluster, record: Deployed | None) -> dict[str, str]:
     return left | {address: host for host in cluster.hosts for address in cluster.addresses(host)}
 
 
-def _told(cluster: Cluster, host_at: Mapping[str, str], wanted: Sequence[str]) -> bool:
+def _endpoints_match(cluster: Cluster, host_at: Mapping[str, str], wanted: Sequence[str]) -> bool:
     """Return whether every API server lists exactly the `wanted` etcd members, in that order."""
     for urls in cluster.etcd_servers:
         names = [host_at.get(address) for url in urls for address in hosts_of([url])]
@@ -155,8 +159,8 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
                 f"{host} was removed from etcd, and cannot join again with its old data.",
                 "Stop etcd there and move member/ out of its data directory. Then plan again.",
             )
-    yield from _too_much(change, [member.name for member in record.etcd])
-    yield from _called_otherwise(cluster, change)
+    yield from _unsupported_change(change, [member.name for member in record.etcd])
+    yield from _name_conflicts(cluster, change)
     for host in change.wanted:
         variables = cluster.hosts[host].variables
         if change.join and variables.get("access_ip") not in (None, "", variables.get("ip")):
@@ -172,7 +176,7 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
             )
 
 
-def _too_much(change: Change, was: Sequence[str]) -> Iterator[Refusal]:
+def _unsupported_change(change: Change, was: Sequence[str]) -> Iterator[Refusal]:
     """Refuse to replace several members at once or to reorder them. `was` lists the deployed members in order."""
     wanted, kept = change.wanted, [host for host in was if host in change.wanted]
     order = [*kept, *(host for host in wanted if host not in kept)]
@@ -197,7 +201,7 @@ def _too_much(change: Change, was: Sequence[str]) -> Iterator[Refusal]:
         )
 
 
-def _called_otherwise(cluster: Cluster, change: Change) -> Iterator[Refusal]:
+def _name_conflicts(cluster: Cluster, change: Change) -> Iterator[Refusal]:
     """Refuse a change that would rename an etcd member or reuse a member name.
 
     The ip_list inventory keeps member names stable. With other inventories, Kubespray numbers the members by position.

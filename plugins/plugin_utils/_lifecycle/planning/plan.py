@@ -76,7 +76,7 @@ def _reconcile(context: PlanContext) -> tuple[list[Step], list[Refusal]]:
         steps = kind.amend(steps, context)
     if steps:
         exempt = [host for step in steps if not step.needs_ready_hosts for host in step.hosts]
-        refused += _unwell(cluster, context.lost, [*new, *exempt])
+        refused += _unhealthy_hosts(cluster, context.lost, [*new, *exempt])
         refused += members.unwell(cluster, change)
         refused += (each for kind in kinds.KINDS for each in kind.conflicts(steps, context))
     if any(step.needs_valid_certificates for step in steps):
@@ -98,7 +98,7 @@ def _new(cluster: Cluster, record: Deployed | None) -> list[str]:
     return [host for host in cluster.kubelets if host not in there or host not in finished]
 
 
-def _unwell(
+def _unhealthy_hosts(
     cluster: Cluster, lost: Mapping[str, Problem], new: Collection[str]
 ) -> Iterator[Refusal]:
     """Yield a refusal for each existing host that is not Ready or could not be probed."""

@@ -58,7 +58,11 @@ def _handover(cluster: Cluster, record: deployed.Deployed | None) -> Iterator[Pl
         return
     old = record.control_plane[0]
     heads = tuple(each.name for each in record.control_plane if each.name in cluster.control_plane)
-    bound = [host for host in cluster.kubelets if host not in heads and _asks(cluster, host, old)]
+    bound = [
+        host
+        for host in cluster.kubelets
+        if host not in heads and _uses_api_server(cluster, host, old)
+    ]
     if not heads or cluster.etcd_state.in_pods:
         why = (
             "its etcd member is managed by kubeadm"
@@ -88,6 +92,6 @@ def _handover(cluster: Cluster, record: deployed.Deployed | None) -> Iterator[Pl
         )  # fmt: skip
 
 
-def _asks(cluster: Cluster, host: str, head: deployed.Member) -> bool:
+def _uses_api_server(cluster: Cluster, host: str, head: deployed.Member) -> bool:
     server = cluster.kubelet_servers.get(host)
     return server is not None and normal(head.address) in hosts_of([server])

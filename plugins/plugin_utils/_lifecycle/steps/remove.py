@@ -45,7 +45,9 @@ class Remove(Removal):
 
     @classmethod
     def conflicts(cls, steps: Sequence[Step], context: PlanContext) -> Iterator[Refusal]:
-        return _taken(context.cluster, (step for step in steps if isinstance(step, cls)))
+        return _address_conflicts(
+            context.cluster, (step for step in steps if isinstance(step, cls))
+        )
 
 
 def _with_drain(step: Step, drain: object) -> Planned:
@@ -72,7 +74,7 @@ def _evicted(drain: Mapping[str, Any]) -> Iterator[str]:
             yield f"{view.capital(text)}: {some(drain[key])}."
 
 
-def _taken(cluster: Cluster, steps: Iterable[Step]) -> Iterator[Refusal]:
+def _address_conflicts(cluster: Cluster, steps: Iterable[Step]) -> Iterator[Refusal]:
     """Refuse to reset a departing host whose address is also used by a host in the inventory."""
     hosts = {address: host for host in cluster.hosts for address in cluster.addresses(host)}
     for step in steps:

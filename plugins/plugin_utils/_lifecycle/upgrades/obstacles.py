@@ -73,16 +73,18 @@ def of_cluster(
 ) -> Iterator[Refusal]:
     """Yield every reason to refuse the upgrade. The arguments are those of upgrade.make()."""
     made = record.versions.get("kubespray", "")
-    yield from _too_far(made, kubernetes_version(cluster, record), release)
+    yield from _unsupported_versions(made, kubernetes_version(cluster, record), release)
     if there := cluster.node_of:
-        yield from _moves(cluster, record, groups, made)
+        yield from _host_changes(cluster, record, groups, made)
         yield from _dead(cluster, lost, roll)
-        yield from _unwell(cluster, lost, roll)
+        yield from _unhealthy_hosts(cluster, lost, roll)
         yield from members.unwell(cluster, None)
-        yield from _etcd_untold(cluster)
+        yield from _etcd_unreported(cluster)
         yield from _etcd_too_old(cluster, release, made)
         yield from _v2_store(cluster, release)
-        yield from _undrained({host: there[host] for host in roll.pending(there)}, forecast, roll)
+        yield from _blocked_drains(
+            {host: there[host] for host in roll.pending(there)}, forecast, roll
+        )
     else:
         yield NO_NODES
     yield from renewals.ended(cluster, ())
@@ -94,7 +96,7 @@ def kubernetes_version(cluster: Cluster, record: Deployed) -> str:
     return min(found, key=versions.order, default=record.versions.get("kubernetes", ""))
 
 
-def _too_far(made: str, runs: str, release: Release) -> Iterator[Refusal]:
+def _unsupported_versions(made: str, runs: str, release: Release) -> Iterator[Refusal]:
     """Refuse a downgrade, or an upgrade that skips a minor release."""
     if not made:
         yield (
@@ -138,7 +140,7 @@ def _skips(was: str, now: str) -> bool:
     return before[0] != after[0] or after[1] > before[1] + 1
 
 
-def _moves(
+def _host_changes(
     cluster: Cluster, record: Deployed, groups: Mapping[str, Sequence[str]], made: str
 ) -> Iterator[Refusal]:
     """Refuse to add or remove hosts during an upgrade: that requires all hosts to be on the same release."""
@@ -180,7 +182,9 @@ def _moves(
         )
 
 
-def _unwell(cluster: Cluster, lost: Mapping[str, Problem], roll: NodeRoll) -> Iterator[Refusal]:
+def _unhealthy_hosts(
+    cluster: Cluster, lost: Mapping[str, Problem], roll: NodeRoll
+) -> Iterator[Refusal]:
     """Refuse hosts that are unreachable, not Ready or cordoned. Kubespray does not drain a cordoned node."""
     for host, node in cluster.node_of.items():
         if host in lost or host in roll.active or host in roll.dead:
@@ -230,7 +234,7 @@ def _dead(cluster: Cluster, lost: Mapping[str, Problem], roll: NodeRoll) -> Iter
         )
 
 
-def _etcd_untold(cluster: Cluster) -> Iterator[Refusal]:
+def _etcd_unreported(cluster: Cluster) -> Iterator[Refusal]:
     """Refuse if a responding member did not report its version or v2 keys, because the plan would overlook it.
 
     A busy member may respond to its peers but not to the probe on its own host.
@@ -293,7 +297,7 @@ def _v2_store(cluster: Cluster, release: Release) -> Iterator[Refusal]:
             return
 
 
-def _undrained(
+def _blocked_drains(
     there: Mapping[str, Node], forecast: Mapping[str, Any], roll: NodeRoll
 ) -> Iterator[Refusal]:
     """Refuse nodes whose drain would fail or cannot be predicted.
