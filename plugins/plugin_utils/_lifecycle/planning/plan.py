@@ -82,7 +82,7 @@ def _reconcile(context: PlanContext) -> tuple[list[Step], list[Refusal]]:
     if any(step.needs_valid_certificates for step in steps):
         refused += renewals.ended(cluster, new)
     if refused:
-        # Drop all steps: verify runs after each one, and requires the whole cluster to be healthy.
+        # After each step, verify requires the whole cluster to be healthy, so no step can run.
         steps = []
     refused += (each for each in planned if not isinstance(each, Step))
     return steps, [*refused, *renewals.manual(cluster, new), *context.changed.refused]
