@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A made-up Kubespray, small enough to see what becomes of each of its parts."""
+"""A fixture for a minimal fake Kubespray checkout."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _BASE = {
 
 @pytest.fixture
 def kubespray(tmp_path: Path) -> Callable[..., Path]:
-    """Makes a checkout of a version, with further or other files; None takes one away."""
+    """Return a factory for a checkout of a version. `files` adds or replaces files, and None omits one."""
 
     def make(version: str = "2.31.0", files: Mapping[str, str | None] | None = None) -> Path:
         checkout = tmp_path / f"kubespray-{version}"

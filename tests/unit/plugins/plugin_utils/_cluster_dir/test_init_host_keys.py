@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The cluster's known_hosts: what is added, what is refused."""
+"""Tests for adding host keys to the cluster's known_hosts, and for rejecting changed ones."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def line(name, *keys, marker=""):
 
 
 class Network:
-    """Plays ssh-keyscan; ssh-keygen is the real one."""
+    """A command runner that fakes ssh-keyscan and runs the real ssh-keygen."""
 
     def __init__(self, **shown):
         self.shown = shown
@@ -58,7 +58,7 @@ def path(tmp_path):
     return tmp_path / "known_hosts"
 
 
-def test_what_answers_in_place_of_a_key_does_nothing_to_a_terminal(path):
+def test_keyscan_error_is_sanitised_and_truncated(path):
     evil = "read (10.1.1.3): \x1b]0;OWNED\x07\x1b[2J\u202e" + "x" * 500
 
     found = find(path, [N3], True, None, lambda _argv, _seconds: ("", f"# banner\n{evil}\n"))
@@ -67,7 +67,7 @@ def test_what_answers_in_place_of_a_key_does_nothing_to_a_terminal(path):
     assert said == "read (10.1.1.3): ?]0;OWNED??[2J?" + "x" * 68
 
 
-def test_without_a_word_nothing_is_added(path):
+def test_no_key_is_scanned_unless_trust_is_enabled(path):
     network = Network(n1=[ED1])
     found = find(path, [N1, N2], False, None, network)
     assert found.content == (
@@ -79,7 +79,7 @@ def test_without_a_word_nothing_is_added(path):
     assert network.asked == []
 
 
-def test_trust_on_first_use(path):
+def test_trust_on_first_use_adds_one_key_per_host(path):
     network = Network(n1=[RSA1, ED1, ECDSA1], n2=[RSA1, ECDSA1])
     found = find(path, [N1, N2, N3], True, None, network)
     assert found.content.endswith(
@@ -113,7 +113,7 @@ def test_trust_on_first_use(path):
     )
 
 
-def test_a_jump_host_asks_the_hosts_behind_it(path):
+def test_hosts_behind_a_jump_host_are_scanned_from_it(path):
     behind = Target("n1", "10.1.1.1", 2222, jump="ssh://admin@198.51.100.7:22")
     asked = []
 
@@ -131,7 +131,7 @@ def test_a_jump_host_asks_the_hosts_behind_it(path):
     ]  # fmt: skip
 
 
-def test_a_jump_host_that_does_not_let_in_is_said_as_its_own(path):
+def test_jump_host_login_failure_is_attributed_to_the_jump_host(path):
     behind = Target("n1", "10.1.1.1", jump="ssh://admin@198.51.100.7:22")
     found = find(
         path, [behind], True, None, lambda _argv, _seconds: ("", "Permission denied (publickey).\n")
@@ -141,14 +141,14 @@ def test_a_jump_host_that_does_not_let_in_is_said_as_its_own(path):
     )
 
 
-def test_a_known_host_is_left_as_it_is(path):
+def test_known_host_is_left_unchanged(path):
     path.write_text(line("10.1.1.1", RSA1) + "# mine")
     found = find(path, [N1], True, None, Network(n1=[ED1, RSA1]))
     assert found == host_keys.Found(path.read_text(), (), (), ())
     assert report.host_keys(found, check=False) == ""
 
 
-def test_a_line_is_added_after_one_without_an_end(path):
+def test_key_is_appended_correctly_to_a_file_without_a_final_newline(path):
     path.write_text("# mine")
     assert find(path, [N1], True, None, Network(n1=[ED1])).content == "# mine\n" + line(
         "10.1.1.1", ED1
@@ -156,7 +156,7 @@ def test_a_line_is_added_after_one_without_an_end(path):
 
 
 @pytest.mark.parametrize("shown", [[ED2], [ED2, RSA1], [RSA1]])
-def test_another_key_stops_it_and_names_the_host(path, shown):
+def test_changed_host_key_is_an_error_that_names_the_host(path, shown):
     path.write_text(line("10.1.1.1", ED1))
     with pytest.raises(InitError) as raised:
         find(path, [N1, N3], True, None, Network(n1=shown, n3=[ED1]))
@@ -169,7 +169,7 @@ def test_another_key_stops_it_and_names_the_host(path, shown):
     )
 
 
-def test_a_hashed_name_is_known_too(path):
+def test_hashed_host_names_are_recognised(path):
     path.write_text(line("10.1.1.1", ED1))
     subprocess.run(["ssh-keygen", "-H", "-f", path], check=True, capture_output=True)
     assert "10.1.1.1" not in path.read_text()
@@ -178,13 +178,13 @@ def test_a_hashed_name_is_known_too(path):
         find(path, [N1], True, None, Network(n1=[ED2]))
 
 
-def test_a_certificate_authority_speaks_for_its_hosts(path):
+def test_cert_authority_entry_covers_matching_hosts(path):
     path.write_text(line("10.1.1.*", ED2, marker="@cert-authority "))
     found = find(path, [N1], True, None, Network(n1=[ED1]))
     assert (found.added, found.unknown) == ((), ())
 
 
-def test_a_revoked_key(path):
+def test_revoked_key_is_rejected(path):
     path.write_text(line("*", ED1, marker="@revoked "))
     with pytest.raises(InitError) as raised:
         find(path, [N1], True, None, Network(n1=[ED1]))
@@ -193,7 +193,7 @@ def test_a_revoked_key(path):
     )
 
 
-def test_given_keys(path, tmp_path):
+def test_keys_from_a_supplied_file_are_merged(path, tmp_path):
     path.write_text("# mine\n" + line("10.1.1.1", ED1))
     offered = tmp_path / "offered"
     offered.write_text(line("10.1.1.1", ED1) + line("[10.1.1.2]:2222", ED2))
@@ -202,7 +202,7 @@ def test_given_keys(path, tmp_path):
     assert found.unknown == (N3,)
 
 
-def test_a_given_key_takes_no_others_place(path, tmp_path):
+def test_supplied_key_cannot_replace_a_known_one(path, tmp_path):
     path.write_text(line("10.1.1.1", ED1))
     offered = tmp_path / "offered"
     offered.write_text(line("10.1.1.1", ED2))
@@ -210,7 +210,7 @@ def test_a_given_key_takes_no_others_place(path, tmp_path):
         find(path, [N1], False, offered, Network())
 
 
-def test_a_given_file_without_keys(tmp_path):
+def test_invalid_lines_in_a_supplied_file_are_reported(tmp_path):
     offered = tmp_path / "offered"
     offered.write_text(
         "# fine\n\n" + line("a", ED1) + "root:x:0:0\na ssh-ed25519 AAAA\na ssh-rsa !\nb ssh-rsa " + ED1.blob
@@ -232,7 +232,7 @@ def test_a_given_file_without_keys(tmp_path):
     ("content", "message"),
     [(None, "No such file or directory"), (b"\xff\xfe", "it is not a text file")],
 )
-def test_a_given_file_that_cannot_be_read(tmp_path, content, message):
+def test_unreadable_supplied_file_is_reported(tmp_path, content, message):
     offered = tmp_path / "offered"
     if content is not None:
         offered.write_bytes(content)
@@ -241,7 +241,7 @@ def test_a_given_file_that_cannot_be_read(tmp_path, content, message):
     assert raised.value.mistakes == (f"{offered}: {message}; expected a known_hosts file.",)
 
 
-def test_the_fingerprint_is_that_of_ssh_keygen(tmp_path):
+def test_fingerprint_matches_ssh_keygen(tmp_path):
     subprocess.run(
         ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", tmp_path / "k"], check=True
     )
@@ -252,6 +252,6 @@ def test_the_fingerprint_is_that_of_ssh_keygen(tmp_path):
     assert Key(kind, blob).fingerprint == shown.split()[1]
 
 
-def test_a_command_that_does_not_end():
+def test_hanging_command_times_out():
     assert host_keys.run(["sleep", "60"], 0.1) == ("", "no answer within 0 s")
     assert host_keys.run(["echo", "x"], 5) == ("x\n", "")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster directory: made, left as it is, brought up to date, and never half."""
+"""Tests for creating and updating a cluster directory, and for undoing the changes after an error."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def tree(directory: Path) -> dict[str, bytes]:
     }
 
 
-def test_a_new_directory(prod, kubespray):
+def test_new_directory_gets_all_files(prod, kubespray):
     made, kinds, backups = init(prod, kubespray(), known_hosts=b"# keys\n")
 
     assert made.changed
@@ -65,7 +65,7 @@ def test_a_new_directory(prod, kubespray):
     }
 
 
-def test_only_the_owner_can_read_it(prod, kubespray):
+def test_directory_is_accessible_only_to_its_owner(prod, kubespray):
     old = os.umask(0)
     try:
         init(prod, kubespray())
@@ -85,7 +85,7 @@ def test_a_second_run_changes_nothing(prod, kubespray):
     assert tree(prod) == before
 
 
-def test_what_nobody_changed_is_updated_and_keeps_its_mode(prod, kubespray):
+def test_unedited_file_is_updated_and_keeps_its_mode(prod, kubespray):
     init(prod, kubespray("2.30.0"))
     (prod / ALL).chmod(0o640)
     made, kinds, _backups = init(
@@ -105,7 +105,7 @@ def test_what_nobody_changed_is_updated_and_keeps_its_mode(prod, kubespray):
     assert stat.S_IMODE((prod / ALL).stat().st_mode) == 0o640
 
 
-def test_what_the_user_changed_is_left_alone_and_named(prod, kubespray):
+def test_file_edited_by_the_user_is_kept_and_reported(prod, kubespray):
     init(prod, kubespray("2.30.0"))
     (prod / ALL).write_text("bin_dir: /mine\n")
     (prod / ADDONS).unlink()
@@ -139,13 +139,13 @@ def test_what_the_user_changed_is_left_alone_and_named(prod, kubespray):
         "@@ -1 +1 @@\n-bin_dir: /mine\n+bin_dir: /opt"
     )
 
-    # As long as it is not settled, it is said again; nothing else happens.
+    # The difference is reported again until the user resolves it, and nothing is changed.
     again, kinds_again, _backups = init(prod, new)
     assert kinds_again == kinds
     assert not again.changed
 
 
-def test_overwrite_keeps_the_users_file(prod, kubespray):
+def test_overwrite_backs_up_the_users_file(prod, kubespray):
     init(prod, kubespray())
     (prod / ALL).write_text("bin_dir: /mine\n")
     (prod / ADDONS).unlink()
@@ -159,7 +159,7 @@ def test_overwrite_keeps_the_users_file(prod, kubespray):
     assert set(init(prod, kubespray())[1].values()) == {"same"}
 
 
-def test_a_deleted_inventory_is_made_again(prod, kubespray):
+def test_deleted_inventory_is_recreated(prod, kubespray):
     init(prod, kubespray())
     (prod / "cluster.k8n.yml").unlink()
     _made, kinds, _backups = init(prod, kubespray())
@@ -168,7 +168,7 @@ def test_a_deleted_inventory_is_made_again(prod, kubespray):
     assert (prod / "cluster.k8n.yml").read_bytes() == FILES["cluster.k8n.yml"]
 
 
-def test_a_file_that_was_there_first(prod, kubespray):
+def test_file_that_predates_init_is_kept(prod, kubespray):
     prod.mkdir()
     (prod / "ansible.cfg").write_text("forks = 1\n")
     (prod / "cluster.k8n.yml").write_bytes(FILES["cluster.k8n.yml"])
@@ -181,7 +181,7 @@ def test_a_file_that_was_there_first(prod, kubespray):
     )
 
 
-def test_a_file_that_the_new_sample_has_no_more(prod, kubespray):
+def test_file_dropped_from_the_sample_is_removed_unless_edited(prod, kubespray):
     old = {
         "inventory/sample/group_vars/all/a.yml": "a: 1\n",
         "inventory/sample/group_vars/all/b.yml": "b: 1\n",
@@ -227,7 +227,7 @@ def test_nothing_is_written_behind_a_symbolic_link(prod, kubespray, tmp_path):
     )
 
 
-def test_all_mistakes_before_anything_is_written(prod, kubespray):
+def test_all_errors_are_reported_before_anything_is_written(prod, kubespray):
     (prod / "ansible.cfg").mkdir(parents=True)
     with pytest.raises(InitError) as raised:
         init(prod, kubespray(), overwrite=["ansibel.cfg"])
@@ -240,7 +240,7 @@ def test_all_mistakes_before_anything_is_written(prod, kubespray):
 
 
 @pytest.mark.parametrize("fatal", [OSError(28, "No space left on device"), KeyboardInterrupt()])
-def test_an_error_in_the_middle_leaves_everything_as_it_was(prod, kubespray, monkeypatch, fatal):
+def test_error_midway_undoes_all_changes(prod, kubespray, monkeypatch, fatal):
     init(prod, kubespray("2.30.0", {"inventory/sample/group_vars/all/old.yml": "a: 1\n"}))
     (prod / ALL).write_text("bin_dir: /mine\n")
     before = tree(prod)
@@ -282,7 +282,7 @@ def test_an_error_leaves_no_half_made_directory(prod, kubespray, monkeypatch):
     assert not prod.exists()
 
 
-def test_a_damaged_record(prod, kubespray):
+def test_corrupt_init_record_is_an_error(prod, kubespray):
     init(prod, kubespray())
     (prod / record.FILE).write_text("{")
     with pytest.raises(InitError) as raised:
@@ -293,7 +293,7 @@ def test_a_damaged_record(prod, kubespray):
     )
 
 
-def test_no_kubespray(prod, tmp_path, kubespray):
+def test_missing_kubespray_or_sample_is_an_error(prod, tmp_path, kubespray):
     with pytest.raises(InitError, match=r"Cannot read .*meta/runtime\.yml"):
         init(prod, tmp_path)
     bare = kubespray(files={f"inventory/sample/{ALL}": None, f"inventory/sample/{ADDONS}": None})
@@ -304,7 +304,7 @@ def test_no_kubespray(prod, tmp_path, kubespray):
     assert not prod.exists()
 
 
-def test_the_variables_that_a_new_kubespray_lost(prod, kubespray):
+def test_variables_removed_from_kubespray_are_reported(prod, kubespray):
     lost = {"roles/etcd/defaults/main.yml": "etcd_dir: /etcd\n"}
     init(prod, kubespray("2.30.0"))
     (prod / "group_vars/all/mine.yml").write_text("etcd_old: 2\n")
@@ -318,16 +318,16 @@ def test_the_variables_that_a_new_kubespray_lost(prod, kubespray):
         "VARIABLE  SET IN                     NOW\n"
         "etcd_old  group_vars/all/mine.yml:1  removed in 2.31.0"
     )
-    # Said as long as it is set.
+    # The variable is reported for as long as it is set.
     later, _kinds, _backups = init(prod, None)
     assert (later.fresh, [use.name for use in later.uses]) == ([], ["etcd_old"])
     (prod / "group_vars/all/mine.yml").unlink()
     assert init(prod, None)[0].uses == []
-    # Back to the old version: known again.
+    # After a return to the old version, the variable no longer counts as removed.
     assert init(prod, kubespray("2.30.0"))[0].record.removed == {}
 
 
-def test_a_known_hosts_that_is_a_link_stays_one(prod, kubespray, tmp_path):
+def test_symlinked_known_hosts_stays_a_symlink(prod, kubespray, tmp_path):
     prod.mkdir()
     shared = tmp_path / "shared"
     shared.write_bytes(b"# keys\n")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The nodes as a command line gives them."""
+"""Tests for parsing the nodes given on the command line."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ DEFAULTS: dict[str, object] = {
         (7, [7]),
     ],
 )
-def test_entries(given, entries):
+def test_nodes_value_is_split_into_entries(given, entries):
     assert nodes.entries(given) == entries
 
 
@@ -78,13 +78,13 @@ def test_entries(given, entries):
         ),
     ],
 )
-def test_a_text_with_two_readings_is_refused(given, message):
+def test_ambiguous_nodes_string_is_rejected(given, message):
     with pytest.raises(InitError) as raised:
         nodes.entries(given)
     assert str(raised.value) == message
 
 
-def test_targets():
+def test_ssh_targets_are_derived_from_node_entries():
     given = [
         "10.10.1.2-3",
         "db1,10.10.3.4,192.168.3.4",
@@ -99,7 +99,7 @@ def test_targets():
     ]
 
 
-def test_all_mistakes_of_the_nodes_at_once():
+def test_all_node_errors_are_reported_together():
     with pytest.raises(InitError) as raised:
         nodes.cluster(["10.10.1.2", "10.10.1.2", "10.10.1.999"], DEFAULTS, {"bastion": "x"})
     *of_nodes, of_bastion = raised.value.mistakes
@@ -119,7 +119,7 @@ def test_all_mistakes_of_the_nodes_at_once():
         ({"ansible_connection": "local"}, Target("n1", "n1", 22, local=True)),
     ],
 )
-def test_a_target_from_the_variables_of_a_host(variables, wanted):
+def test_ssh_target_is_derived_from_host_variables(variables, wanted):
     assert nodes.target("n1", variables) == wanted
 
 
@@ -133,17 +133,17 @@ def test_a_target_from_the_variables_of_a_host(variables, wanted):
         ({}, ""),
     ],
 )  # fmt: skip
-def test_a_jump_host_as_ssh_takes_it(variables, wanted):
+def test_jump_host_is_formatted_as_an_ssh_url(variables, wanted):
     assert nodes.jump(variables) == wanted
     assert nodes.target("n1", {}, wanted).jump == wanted
 
 
-def test_the_name_in_known_hosts():
+def test_known_hosts_name_includes_a_non_default_port():
     assert Target("n1", "10.1.1.1").known_as == "10.1.1.1"
     assert Target("n1", "10.1.1.1", 2222).known_as == "[10.1.1.1]:2222"
 
 
-def test_a_machine_that_is_left_out_is_named() -> None:
+def test_host_omitted_from_the_new_list_is_reported() -> None:
     def some(*numbers: int) -> list[nodes.Target]:
         return [nodes.Target(f"n{number}", f"10.1.1.{number}") for number in numbers]
 
@@ -156,11 +156,11 @@ def test_a_machine_that_is_left_out_is_named() -> None:
     )
     many = nodes.dropped(some(*range(1, 9)), some(1))
     assert "cluster.k8n.yml: n2, n3, n4, n5, n6 and 2 more." in many
-    # Another name for the same machine drops nothing.
+    # A renamed host does not count as omitted.
     assert nodes.dropped([nodes.Target("old", "10.1.1.1")], some(1)) == ""
 
 
-def test_a_machine_is_the_same_by_another_way_to_it() -> None:
+def test_host_is_identified_by_its_ip_not_by_its_ssh_address() -> None:
     one = nodes.target("n1", {"ip": "10.1.1.1", "ansible_host": "10.1.1.1"})
     moved = {
         "ip": "10.1.1.1",
@@ -169,7 +169,7 @@ def test_a_machine_is_the_same_by_another_way_to_it() -> None:
         "ansible_port": 2222,
     }
     assert nodes.dropped([one], [nodes.target("db1", moved)]) == ""
-    # Behind one address that forwards ports.
+    # Two hosts behind one address with port forwarding are still distinct.
     both = [
         nodes.target(f"n{number}", {"ip": f"10.1.1.{number}", "ansible_host": "192.0.2.1"})
         for number in (1, 2)
@@ -177,7 +177,7 @@ def test_a_machine_is_the_same_by_another_way_to_it() -> None:
     assert "cluster.k8n.yml: n2." in nodes.dropped(both, both[:1])
 
 
-def test_a_name_that_another_inventory_of_the_directory_has() -> None:
+def test_name_conflict_with_another_inventory_is_reported() -> None:
     there = [
         nodes.target("n1", {"ansible_host": "10.1.1.1"}),
         nodes.target("n2", {"ansible_host": "192.0.2.1", "ip": "10.1.1.2"}),
@@ -196,7 +196,7 @@ def test_a_name_that_another_inventory_of_the_directory_has() -> None:
     )
 
 
-def test_what_an_inventory_of_the_user_has_not() -> None:
+def test_hosts_missing_from_an_edited_inventory_are_reported() -> None:
     there = [nodes.target("db1", {"ip": "10.1.1.1", "ansible_port": 2222})]
     given = [nodes.target(f"n{number}", {"ip": f"10.1.1.{number}"}) for number in (1, 2)]
     assert nodes.ignored(given[:1], there) == nodes.ignored([], there) == ""

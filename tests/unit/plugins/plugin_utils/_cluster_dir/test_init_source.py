@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where the sample comes from."""
+"""Tests for choosing the Kubespray from which the sample inventory is copied."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def empty(tmp_path):
 
 @pytest.fixture
 def controlled(tmp_path, kubespray):
-    """A directory into which k8n.cluster.controller has installed 2.30.0."""
+    """Return a directory in which k8n.cluster.controller has installed Kubespray 2.30.0."""
     directory = tmp_path / "prod"
     (directory / CURRENT).parent.mkdir(parents=True)
     (directory / CURRENT).symlink_to(kubespray("2.30.0"))
@@ -44,13 +44,13 @@ def test_a_tag_is_fetched(empty):
     assert choose("v2.29.0", "", empty, None) == Source(None, PUBLIC, "v2.29.0")
 
 
-def test_the_installed_collection_decides(empty, kubespray):
+def test_version_defaults_to_the_installed_collection(empty, kubespray):
     installed = kubespray("2.31.0", {"inventory/sample/group_vars/all/all.yml": None})
     assert choose("", "", empty, installed) == Source(None, PUBLIC, "v2.31.0")
     assert choose("installed", "", empty, installed) == Source(None, PUBLIC, "v2.31.0")
 
 
-def test_what_the_controller_has_installed_there_comes_first(controlled, kubespray):
+def test_kubespray_in_the_cluster_directory_is_preferred(controlled, kubespray):
     checkout = kubespray("2.30.0")
     assert choose("", "", controlled, kubespray("2.31.0")) == Source(checkout)
     assert choose("v2.30.0", "", controlled, None) == Source(checkout)
@@ -58,7 +58,7 @@ def test_what_the_controller_has_installed_there_comes_first(controlled, kubespr
     assert choose("v2.31.0", "", controlled, None) == Source(None, PUBLIC, "v2.31.0")
 
 
-def test_a_commit_that_the_version_must_be(controlled, empty, kubespray):
+def test_pinned_commit_must_match_the_installed_kubespray(controlled, empty, kubespray):
     commit = "a" * 40
     assert choose(f"v2.29.0@{commit}", "", empty, None, "2.29.0") == Source(
         None, PUBLIC, "v2.29.0", commit
@@ -86,13 +86,13 @@ def test_a_sample_that_is_there_already_is_not_fetched_again(empty):
     assert choose("v2.31.0", "", empty, None, last="2.30.0").version == "v2.31.0"
 
 
-def test_a_checkout(empty, kubespray):
+def test_local_checkout_is_used_directly(empty, kubespray):
     checkout = kubespray("2.32.0")
     assert choose(str(checkout), "", empty, None) == Source(checkout)
 
 
-def test_a_checkout_that_cannot_be_read_is_not_to_be_removed(empty, kubespray):
-    """It has the user's inventories in it."""
+def test_error_for_an_unreadable_checkout_does_not_suggest_removing_it(empty, kubespray):
+    """The checkout may contain the user's inventories."""
     checkout = kubespray("2.32.0")
     (checkout / "galaxy.yml").write_text("{}")
     with pytest.raises(InitError) as raised:
@@ -107,7 +107,7 @@ def test_a_local_repository_becomes_a_url(empty, tmp_path):
 
 
 @pytest.mark.parametrize("url", ["git@github.com:k/k.git", "https://h/k.git", "ssh://git@h:22/k"])
-def test_urls(empty, url):
+def test_git_urls_are_accepted_unchanged(empty, url):
     assert choose("master", url, empty, None).repository == url
 
 
@@ -157,19 +157,19 @@ def test_urls(empty, url):
         ),
     ],
 )  # fmt: skip
-def test_mistakes(empty, version, source, message):
+def test_invalid_version_or_source_is_rejected(empty, version, source, message):
     with pytest.raises(InitError) as raised:
         choose(version, source, empty, None)
     assert raised.value.mistakes == (message,)
 
 
-def test_both_mistakes_at_once(empty):
+def test_version_and_source_errors_are_reported_together(empty):
     with pytest.raises(InitError) as raised:
         choose("-x", "-x", empty, None)
     assert len(raised.value.mistakes) == 2
 
 
-def test_a_damaged_installation_says_what_is_wrong(empty, tmp_path):
+def test_damaged_installation_error_names_the_file(empty, tmp_path):
     with pytest.raises(
         InitError, match=re.escape(f"Kubespray file {tmp_path}/none/meta/runtime.yml")
     ):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The path of a cluster directory, ARA's plugin, and the last lines."""
+"""Tests for validating the cluster directory's path, finding ARA's plugin, and init's closing message."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import ar
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.mistakes import InitError
 
 
-def test_a_relative_path_starts_where_ansible_was_started(tmp_path, monkeypatch):
+def test_relative_path_is_resolved_from_the_working_directory(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     assert directory.resolve("prod") == tmp_path / "prod"
     assert directory.resolve("a b/prod") == tmp_path / "a b" / "prod"
 
 
-def test_home(monkeypatch, tmp_path):
+def test_tilde_expands_to_the_home_directory(monkeypatch, tmp_path):
     monkeypatch.setenv("HOME", str(tmp_path))
     assert directory.resolve("~/prod") == tmp_path / "prod"
 
@@ -57,14 +57,14 @@ def test_home(monkeypatch, tmp_path):
         ),
     ],
 )
-def test_where_no_directory_can_be(given, message):
+def test_unusable_directory_path_is_rejected(given, message):
     with pytest.raises(InitError) as raised:
         directory.resolve(given)
     assert raised.value.mistakes == (message,)
 
 
 @pytest.mark.parametrize("given", ["/", "//", "/./", "/tmp/.."])
-def test_the_root_directory_is_nobodys_wish(given):
+def test_root_directory_is_rejected(given):
     with pytest.raises(InitError) as raised:
         directory.resolve(given)
     assert raised.value.mistakes == (
@@ -73,7 +73,7 @@ def test_the_root_directory_is_nobodys_wish(given):
     )
 
 
-def test_none_is_made_inside_another(tmp_path, monkeypatch):
+def test_nested_cluster_directory_is_rejected(tmp_path, monkeypatch):
     (tmp_path / ".k8n").mkdir()
     (tmp_path / ".k8n" / "init.json").write_text("{}")
     monkeypatch.chdir(tmp_path)
@@ -86,7 +86,7 @@ def test_none_is_made_inside_another(tmp_path, monkeypatch):
     assert directory.resolve(".") == tmp_path
 
 
-def test_a_directory_whose_ansible_cfg_would_not_be_read(tmp_path):
+def test_world_writable_directory_is_rejected(tmp_path):
     tmp_path.chmod(0o777)
     with pytest.raises(InitError) as raised:
         directory.resolve(str(tmp_path))
@@ -97,10 +97,10 @@ def test_a_directory_whose_ansible_cfg_would_not_be_read(tmp_path):
 
 
 @pytest.mark.parametrize("closed", [".", ".k8n"])
-def test_a_directory_that_another_user_has_made(closed, tmp_path, monkeypatch):
+def test_inaccessible_directory_of_another_user_is_rejected(closed, tmp_path, monkeypatch):
     folder = tmp_path / closed
     folder.mkdir(exist_ok=True)
-    # Who runs the tests as root may look into all.
+    # os.access is mocked because root can access everything.
     monkeypatch.setattr(os, "access", lambda path, _mode: path != folder)
     with pytest.raises(InitError) as raised:
         directory.resolve(str(tmp_path))
@@ -110,7 +110,7 @@ def test_a_directory_that_another_user_has_made(closed, tmp_path, monkeypatch):
     )
 
 
-def test_a_run_in_one_cluster_directory_with_the_configuration_of_another(tmp_path):
+def test_ansible_config_of_another_cluster_directory_is_rejected(tmp_path):
     here, there, no_cluster = (tmp_path / name for name in ("test", "prod", "work"))
     for folder in (here, there, no_cluster):
         (folder / ".k8n").mkdir(parents=True)
@@ -127,7 +127,8 @@ def test_a_run_in_one_cluster_directory_with_the_configuration_of_another(tmp_pa
     assert directory.mixed_up(config, [str(here / "site.yml")], there) == [said + export]
     (here / "activate").touch()
     assert directory.mixed_up(config, [], here) == [f"{said}. {here}/activate"]
-    # As up goes on from anywhere; with no configuration named; where no other cluster is meant.
+    # Allowed: the playbook belongs to the configured cluster (as with up), no config is set, or either directory is not
+    # a cluster directory.
     assert directory.mixed_up(config, [str(there / "site.yml")], here) == []
     assert directory.mixed_up(None, [], here) == []
     assert directory.mixed_up(config, [], no_cluster) == []
@@ -141,7 +142,7 @@ def fake_python(path: Path, output: str) -> Path:
     return path
 
 
-def test_ara_of_the_directorys_own_installation_comes_first(tmp_path):
+def test_ara_in_the_cluster_directory_is_preferred(tmp_path):
     own, running = tmp_path / "own", tmp_path / "running"
     own.mkdir()
     running.mkdir()
@@ -152,7 +153,7 @@ def test_ara_of_the_directorys_own_installation_comes_first(tmp_path):
 
 
 @pytest.mark.parametrize("python", [sys.executable, "/nonexistent/python"])
-def test_no_ara(tmp_path, python):
+def test_missing_ara_is_reported(tmp_path, python):
     with pytest.raises(InitError) as raised:
         ara.callback_plugins(tmp_path, python)
     assert raised.value.mistakes == (
@@ -161,7 +162,7 @@ def test_no_ara(tmp_path, python):
     )
 
 
-def test_the_last_lines():
+def test_closing_message_lists_the_next_commands():
     assert report.closing(Path("/a b/prod"), 1, [], {}, ara=False) == (
         "/a b/prod is the cluster directory for 1 host: review cluster.k8n.yml and group_vars. Then:\n"
         "  cd '/a b/prod'\n"
@@ -170,7 +171,7 @@ def test_the_last_lines():
     )
 
 
-def test_the_last_lines_name_hosts_without_a_key(tmp_path):
+def test_closing_message_names_hosts_without_a_key(tmp_path):
     unknown = [f"n{number}" for number in range(1, 8)]
     assert report.closing(
         tmp_path, 9, unknown, {"kubespray_version": "./my kubespray"}, ara=False
@@ -184,14 +185,14 @@ def test_the_last_lines_name_hosts_without_a_key(tmp_path):
     ]
 
 
-def test_the_last_lines_leave_the_configuration_of_another_directory(tmp_path):
+def test_closing_message_overrides_another_directorys_ansible_config(tmp_path):
     lines = report.closing(tmp_path, 9, [], {}, ara=False, config="/prod/ansible.cfg").splitlines()
     assert lines[1:3] == [f"  cd {tmp_path}", f"  export ANSIBLE_CONFIG={tmp_path}/ansible.cfg"]
     (tmp_path / "activate").write_text("export ANSIBLE_CONFIG=x\n")
     assert "ANSIBLE_CONFIG" not in report.closing(tmp_path, 9, [], {}, ara=False, config="/x")
 
 
-def test_the_last_lines_with_an_installation_and_ara(tmp_path):
+def test_closing_message_includes_activate_and_the_ara_directory(tmp_path):
     (tmp_path / "activate").write_text("export ANSIBLE_CONFIG=x\n")
     lines = report.closing(tmp_path, 9, [], {}, ara=True).splitlines()
     assert lines[1:4] == [
@@ -199,12 +200,12 @@ def test_the_last_lines_with_an_installation_and_ara(tmp_path):
         "  . ./activate        # in each new shell",
         f"  export ARA_BASE_DIR={tmp_path}/.k8n/ara",
     ]
-    # An activate that sets it does not need it said.
+    # No export is printed if activate already sets ARA_BASE_DIR.
     (tmp_path / "activate").write_text("export ARA_BASE_DIR=x\n")
     assert "export" not in report.closing(tmp_path, 9, [], {}, ara=True)
 
 
-def test_the_machine_has_a_size():
+def test_cores_and_memory_of_the_control_node_are_detected():
     assert machine.cores() >= 1
     assert machine.memory_mb() > 100
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One command for the whole: where, with which Kubespray, and the run that goes on in the directory."""
+"""Tests for k8n.cluster.up: choosing the directory and Kubespray, and the command that runs site.yml."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import re
 DIRECTORY = Path("/srv/prod")
 
 
-def test_the_directory_is_the_given_one_or_the_one_around_or_a_new_one(tmp_path):
+def test_directory_defaults_to_the_current_cluster_directory_or_a_new_one(tmp_path):
     assert up.place("prod", tmp_path) == "prod"
     assert up.place(" ", tmp_path) == "cluster"
     (tmp_path / record.FILE).parent.mkdir()
@@ -24,7 +24,7 @@ def test_the_directory_is_the_given_one_or_the_one_around_or_a_new_one(tmp_path)
     assert up.place("other", tmp_path) == "other"
 
 
-def test_what_of_the_command_line_cannot_be_meant():
+def test_inventory_and_limit_options_are_rejected():
     assert up.mistakes((), None) == []
     assert up.mistakes(("a.ini", "b.ini"), "node1") == [
         "-i a.ini -i b.ini: k8n.cluster.up creates its own inventory in k8n_dir. Omit -i, or run k8n.cluster.deploy "
@@ -40,12 +40,12 @@ def test_what_of_the_command_line_cannot_be_meant():
         (False, "", None, None),
         (False, "", "2.31.0", False),
         (True, "", None, False),
-        # Which init refuses where there is none.
+        # init rejects "installed" later if no Kubespray is installed.
         (False, "installed", None, False),
         (False, "v2.31.0", "2.31.0", False),
         (False, "v2.30.0", "2.31.0", True),
         (False, "v2.31.0", None, True),
-        # The directory's own is the one that runs.
+        # The directory's own installation takes precedence over the installed collection.
         (True, "v2.31.0", "2.31.0", True),
     ],
 )
@@ -61,7 +61,7 @@ def run(argv, become=False, extra=(), path=DIRECTORY):
     )
 
 
-def test_the_same_ansible_goes_on_with_the_directorys_configuration():
+def test_site_yml_runs_with_the_same_ansible_and_the_directorys_config():
     found = run(["/v/bin/ansible-playbook", "-u", "admin", "k8n.cluster.up", "-K"])
     assert found.environment == {
         "ANSIBLE_CONFIG": "/srv/prod/ansible.cfg",
@@ -74,19 +74,19 @@ def test_the_same_ansible_goes_on_with_the_directorys_configuration():
     assert found.typed == ("ansible-playbook", *found.argv[2:])
 
 
-def test_what_is_given_stays_as_it_is():
+def test_options_given_by_the_user_are_not_added_again():
     extra = ("k8n_fetch_kubeconfig", "k8n_report_dir")
     found = run(["ansible-playbook", "k8n.cluster.up", "-b"], become=True, extra=extra)
     assert found.typed == ("ansible-playbook", "/srv/prod/site.yml", "-b")
 
 
-def test_python_m_ansible():
+def test_python_m_ansible_invocation_is_preserved():
     found = run(["/v/ansible/__main__.py", "playbook", "k8n.cluster.up"])
     assert found.argv[:5] == (sys.executable, "-m", "ansible", "playbook", "/srv/prod/site.yml")
 
 
 @pytest.mark.parametrize("first", [(), ("playbook",)])
-def test_an_ansible_that_was_installed_there_goes_on(tmp_path, first):
+def test_ansible_installed_in_the_directory_is_used(tmp_path, first):
     (tmp_path / "activate").write_text("")
     program = "/v/ansible/__main__.py" if first else "ansible-playbook"
     found = run([program, *first, "k8n.cluster.up", "-v"], path=tmp_path)

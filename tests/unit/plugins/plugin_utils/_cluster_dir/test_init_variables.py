@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which variables a Kubespray knows, and where a user sets those that are gone."""
+"""Tests for listing Kubespray's variables, and for finding where a user still sets removed ones."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.variable_na
 )
 
 
-def test_known(kubespray):
+def test_known_variables_come_from_defaults_and_the_sample(kubespray):
     checkout = kubespray(
         files={"roles/a/defaults/main/more.yml": "deep: 1\n", "roles/a/vars/main.yml": "internal: 1\n"}
     )  # fmt: skip
@@ -24,7 +24,7 @@ def test_known(kubespray):
     assert {"read_by_a_task", "internal"} <= known.words
 
 
-def test_removed_is_what_nothing_mentions_any_more():
+def test_variable_is_removed_only_if_nothing_mentions_it():
     new = Known(frozenset({"kept"}), frozenset({"read_by_a_task"}))
     assert variable_names.removed(["kept", "read_by_a_task", "gone"], new) == {"gone": []}
 
@@ -42,16 +42,16 @@ def test_removed_is_what_nothing_mentions_any_more():
         ("weave_kube_image_repo", {"kubeadm_image_repo"}, []),
     ],
 )
-def test_guesses_of_the_new_name(old, new, guesses):
+def test_similar_new_name_is_suggested(old, new, guesses):
     assert variable_names.removed([old], Known(frozenset(new), frozenset())) == {old: guesses}
 
 
-def test_a_name_that_was_there_before_is_no_guess():
+def test_name_that_already_existed_is_not_suggested():
     new = Known(frozenset({"a_b_c_d"}), frozenset())
     assert variable_names.removed(["a_b_c_d", "a_b_c_e"], new) == {"a_b_c_e": []}
 
 
-def test_uses():
+def test_assignments_are_found_in_yaml_json_and_ini_files():
     files = {
         "group_vars/all/all.yml": "# gone: 0\ngone: 1\nother:\n  gone: inside\n'gone' : 2\n",
         "group_vars/all/data.json": '{\n  "gone": 1\n}\n',
@@ -71,7 +71,7 @@ def test_uses():
     assert encrypted == ["group_vars/all/vault.yml"]
 
 
-def test_the_files_that_are_looked_into(tmp_path):
+def test_only_inventory_and_variable_files_are_searched(tmp_path):
     for name in (
         "cluster.k8n.yml",
         "group_vars/all/a.yml",
@@ -98,7 +98,7 @@ REMOVED = {
 }
 
 
-def test_the_report():
+def test_report_lists_removed_variables_and_encrypted_files():
     uses = [Use("b", "group_vars/all/all.yml", 12), Use("a", "host_vars/n1", 1)]
     text = report.variables(REMOVED, uses, ["group_vars/all/vault.yml"], ["b", "c"], 80)
     assert text == (
@@ -115,5 +115,5 @@ def test_the_report():
     )
 
 
-def test_nothing_to_say():
+def test_report_is_empty_if_no_removed_variable_is_relevant():
     assert report.variables(REMOVED, [], ["group_vars/all/vault.yml"], [], 80) == ""

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is given of an inventory beside its nodes: on the command line, at the terminal, in an earlier run."""
+"""Tests for inventory options other than the nodes, from the command line, prompts or an earlier run."""
 
 from __future__ import annotations
 
@@ -40,18 +40,18 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.record im
         ),
     ],
 )  # fmt: skip
-def test_the_options(wished, wanted):
+def test_init_options_are_converted_to_inventory_options(wished, wanted):
     assert wishes.options(wished) == wanted
 
 
-def test_what_says_nothing_is_no_wish():
+def test_empty_options_are_dropped():
     assert wishes.given({"a": "", "b": [], "c": None, "d": {}, "e": 0, "f": "x"}) == {
         "e": 0,
         "f": "x",
     }
 
 
-def test_every_mistake_of_form():
+def test_all_malformed_options_are_reported_together():
     with pytest.raises(InitError) as raised:
         wishes.options({"user": "a b", "port": "70000", "zones": "rack1", "etcd": 3})
     assert raised.value.mistakes == (
@@ -61,7 +61,7 @@ def test_every_mistake_of_form():
     )
 
 
-def test_what_the_inventory_says_has_the_names_of_our_variables():
+def test_inventory_errors_use_the_k8n_variable_names():
     assert wishes.renamed(
         ["nodes, item 1: x", "control_plane: x", "etcd_placement: x", "bastion: x", "zones, a: x"]
     ) == [
@@ -71,7 +71,7 @@ def test_what_the_inventory_says_has_the_names_of_our_variables():
 
 @pytest.fixture
 def inventory(tmp_path):
-    """An inventory as init has left it, and its record."""
+    """Return the path of an inventory as init wrote it, and init's record of it."""
     path = tmp_path / nodes.FILE
     path.write_text(
         yaml.safe_dump(
@@ -87,20 +87,20 @@ def inventory(tmp_path):
     return path, Record(files={nodes.FILE: record.checksum(path.read_bytes())})
 
 
-def test_a_new_list_of_nodes_keeps_the_rest(inventory):
+def test_new_node_list_keeps_the_other_options(inventory):
     path, last = inventory
     assert options.of_inventory(path, ["10.1.1.3"], {"port": 2222, "etcd": 1}, last) == {
         "control_plane": 3,
         "etcd": 1,
         "vars": {"all": {"ansible_user": "admin", "ansible_port": 2222}, "10.1.1.2": {"a": 1}},
     }
-    # What is said anew is new.
+    # An option that is given again replaces the stored value.
     assert (
         options.of_inventory(path, ["10.1.1.3"], {"control_plane": 1}, last)["control_plane"] == 1
     )
 
 
-def test_an_inventory_that_stays_takes_no_wish(inventory):
+def test_options_are_rejected_if_the_inventory_is_not_rewritten(inventory):
     path, last = inventory
     assert options.of_inventory(path, [], {}, last)["control_plane"] == 3
     with pytest.raises(InitError) as raised:
@@ -116,11 +116,11 @@ def test_an_inventory_that_stays_takes_no_wish(inventory):
     assert raised.value.mistakes == (
         "k8n_etcd: set it in cluster.k8n.yml, which you have edited and which takes precedence.",
     )
-    # Unless it gives way to a new one.
+    # The options are accepted if init_overwrite replaces the edited inventory.
     assert options.of_inventory(path, ["10.1.1.3"], {"etcd": 1}, last, [nodes.FILE]) == {"etcd": 1}
 
 
-def test_a_wish_of_the_wrong_form_leaves_the_others_to_be_judged():
+def test_valid_options_are_kept_alongside_errors():
     wished = {"port": "0", "naming": "n{index}", "zones": "a"}
     assert wishes.sound(wished) == (
         {"naming": "n{index}"},
@@ -131,7 +131,7 @@ def test_a_wish_of_the_wrong_form_leaves_the_others_to_be_judged():
     )
 
 
-def test_names_become_addresses_once():
+def test_host_names_are_resolved_to_addresses():
     known = {"db1": ["10.1.1.2", "2001:db8::2"], "DB2.example.com": ["2001:db8::3"]}
     assert names.resolved(["10.1.1.9", "db1 DB2.example.com", "n,10.1.1.8", {"ip": "1"}], known.__getitem__) == [
         "10.1.1.9",
@@ -142,7 +142,7 @@ def test_names_become_addresses_once():
     ]  # fmt: skip
 
 
-def test_names_that_are_no_host():
+def test_ambiguous_or_unresolvable_names_are_rejected():
     def look_up(name):
         if name == "two":
             return ["10.1.1.2", "10.1.1.3", "2001:db8::2"]
@@ -158,7 +158,7 @@ def test_names_that_are_no_host():
     )
 
 
-def test_this_machine_looks_up_its_own_name():
+def test_real_lookup_resolves_localhost():
     assert set(names.look_up("localhost")) <= {"127.0.0.1", "::1"}
 
 
@@ -180,13 +180,13 @@ class Person:
 
 
 @pytest.mark.parametrize("well", [True, None])
-def test_one_question_where_the_defaults_will_do_and_none_without_a_person(well):
+def test_only_one_prompt_if_defaults_are_accepted_or_nobody_answers(well):
     person = Person(well)
     assert person.answers({"etcd": 3, "port": 22}) == {"etcd": 3, "port": 22}
     assert person.asked == ["Use the defaults for login, jump host, control plane, names, zones?"]
 
 
-def test_each_question_until_its_answer_has_the_right_form():
+def test_prompt_repeats_until_the_answer_is_valid():
     person = Person(False, "admin", "0", "2222", "", "3", "", "n{index}", "")
     assert person.answers({}) == {
         "user": "admin",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which of the hosts' DNS servers a new cluster forwards to."""
+"""Tests for choosing a new cluster's upstream DNS servers from the hosts' name servers."""
 
 from __future__ import annotations
 
@@ -24,6 +24,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.upstream_
         (["{{secret}} 2001:db8::1%{{secret}}"], ""),
     ],
 )
-def test_shared(hosts, expected):
+def test_only_usable_servers_shared_by_all_hosts_are_chosen(hosts, expected):
     files = ["".join(f"nameserver {each}\r\n" for each in host.split()) for host in hosts]
     assert shared(files, ["", "10.96.0.0/12"]) == expected.split()

@@ -45,7 +45,7 @@ def encoded(text: str | bytes) -> str:
 
 
 def changed(place: str, value: Any) -> str:
-    """It with another value, or one more, in a place such as users.user.exec; value ... takes out what is there."""
+    """Return ADMIN_CONF with `value` at a dotted path such as users.user.exec. An Ellipsis deletes the key."""
     data = yaml.safe_load(ADMIN_CONF)
     *steps, last = place.split(".")
     inside = data
@@ -65,7 +65,7 @@ def refusal(text: str | bytes) -> list[str]:
     return raised.value.mistakes
 
 
-def test_an_ordinary_one() -> None:
+def test_standard_admin_conf_is_accepted_with_the_new_address() -> None:
     text = remade(encoded(ADMIN_CONF), "192.0.2.2")
 
     wanted = yaml.safe_load(ADMIN_CONF.replace("127.0.0.1", "192.0.2.2"))
@@ -80,14 +80,14 @@ def test_an_ordinary_one() -> None:
         ("https://127.0.0.1:6443", "192.0.2.2", "https://192.0.2.2:6443"),
         ("https://[::1]:8443", "[2001:db8::2]", "https://[2001:db8::2]:8443"),
         ("https://[::1]:8443", "2001:db8::2", "https://[2001:db8::2]:8443"),
-        # Of its own the host chooses no address.
+        # An address that only the host supplies is replaced.
         ("https://evil.example:6443", "192.0.2.2", "https://192.0.2.2:6443"),
         ("https://lb-apiserver.kubernetes.local:8443", "192.0.2.2",
          "https://lb-apiserver.kubernetes.local:8443"),
         ("https://[2001:db8::9]:6443", "192.0.2.2", "https://[2001:db8::9]:6443"),
     ],
 )  # fmt: skip
-def test_the_servers_address_is_the_inventorys(server: str, address: str, written: str) -> None:
+def test_server_address_comes_from_the_inventory(server: str, address: str, written: str) -> None:
     content = encoded(ADMIN_CONF.replace("https://127.0.0.1:6443", server))
 
     text = remade(content, address, {"lb-apiserver.kubernetes.local", "2001:db8::9"})
@@ -119,7 +119,7 @@ EXEC = {"apiVersion": "client.authentication.k8s.io/v1", "command": "sh", "args"
         ("\x1b[2J", 1),
     ],
 )
-def test_what_kubeadm_does_not_write_is_named_and_its_value_is_not(place: str, value: Any) -> None:
+def test_unexpected_field_is_rejected_without_showing_its_value(place: str, value: Any) -> None:
     shown = place.replace("users.", "users[0].").replace("clusters.", "clusters[0].")
     shown = shown.replace("contexts.", "contexts[0].").replace("\x1b", "?")
 
@@ -155,10 +155,10 @@ def test_what_kubeadm_does_not_write_is_named_and_its_value_is_not(place: str, v
         ),
     ],
 )  # fmt: skip
-def test_what_is_no_value_of_its_place(place: str, value: Any, mistake: str) -> None:
+def test_invalid_field_value_is_rejected(place: str, value: Any, mistake: str) -> None:
     found = refusal(changed(place, value))
 
-    # A missing part may be missed in more than one place.
+    # One missing part can cause several errors.
     assert mistake in found
     assert "S3CRET" not in "".join(found)
 
@@ -184,16 +184,16 @@ def test_what_is_no_value_of_its_place(place: str, value: Any, mistake: str) -> 
         ),
     ],
 )
-def test_what_is_none_at_all(text: str | bytes, mistake: str) -> None:
+def test_malformed_or_oversized_kubeconfig_is_rejected(text: str | bytes, mistake: str) -> None:
     assert refusal(text) == [mistake]
 
 
-def test_what_is_no_base64() -> None:
+def test_invalid_base64_content_is_rejected() -> None:
     with pytest.raises(KubeconfigError, match=r"^it is not YAML$"):
         remade("None", "192.0.2.2")
 
 
-def test_every_mistake_at_once() -> None:
+def test_all_errors_are_reported_together() -> None:
     data = copy.deepcopy(yaml.safe_load(ADMIN_CONF))
     data["users"][0]["user"] = {"exec": EXEC}
     data["clusters"][0]["cluster"]["proxy-url"] = "http://evil.example:3128"
