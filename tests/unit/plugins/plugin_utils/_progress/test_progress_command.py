@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The command line comes back as it was typed, without what looks secret."""
+"""Tests for reproducing the command line as typed, with possible secrets masked."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ SAME = (
 
 
 @pytest.mark.parametrize("arguments", SAME)
-def test_nothing_secret(arguments: list[str]) -> None:
+def test_command_without_secrets_is_unchanged(arguments: list[str]) -> None:
     assert masked(["ansible-playbook", *arguments]) == (
         shlex.join(["ansible-playbook", *arguments]),
         False,
@@ -49,7 +49,7 @@ def test_nothing_secret(arguments: list[str]) -> None:
         (["-e", "{x: 1, password: !vault hunter2}"], "-e HIDDEN"),
         (["-e", "{password: hunter2"], "-e HIDDEN"),
         (["-e", "{x: {y: [{z: 'password=hunter2'}]}}"], """-e '{"x": {"y": [{"z": "HIDDEN"}]}}'"""),
-        # As Ansible takes a value of a pair: a dictionary or a list, quoted or not.
+        # Ansible accepts a dictionary or a list, quoted or not, as the value of key=value.
         (["-e", "a=1 auth=[{'registry':'r.example','password':'hunter2'}]"],
          """-e 'a=1 auth='"'"'[{"registry": "r.example", "password": "HIDDEN"}]'"'"''"""),
         (["-e", 'auth=[{"password":"hunter2"}]'],
@@ -85,20 +85,20 @@ def test_nothing_secret(arguments: list[str]) -> None:
         (["-e", "a=1 pass hunter2"], "-e HIDDEN"),
     ],
 )  # fmt: skip
-def test_a_secret_is_left_out(arguments: list[str], shown: str) -> None:
+def test_secrets_are_masked(arguments: list[str], shown: str) -> None:
     command, hidden = masked(["ansible-playbook", *arguments, "site.yml"])
     assert command == f"ansible-playbook {shown} site.yml"
     assert hidden
     assert "hunter2" not in command
 
 
-def test_a_program_that_is_not_on_the_path_keeps_its_folder() -> None:
+def test_binary_outside_path_keeps_its_directory() -> None:
     assert masked(["/opt/other/ansible-playbook", "a b.yml"])[0] == (
         "/opt/other/ansible-playbook 'a b.yml'"
     )
 
 
-def test_a_program_that_python_was_started_with(tmp_path: Path) -> None:
+def test_script_started_through_python_keeps_the_interpreter(tmp_path: Path) -> None:
     package = tmp_path / "ansible"
     package.mkdir()
     main = package / "__main__.py"
@@ -112,7 +112,7 @@ def test_a_program_that_python_was_started_with(tmp_path: Path) -> None:
     assert masked([str(script), "x.yml"])[0] == shlex.join([sys.executable, str(script), "x.yml"])
 
 
-def test_what_is_gone_after_the_run() -> None:
+def test_file_descriptor_arguments_are_detected_as_single_use() -> None:
     argv = [
         "ansible-playbook",
         "-i",
@@ -125,7 +125,7 @@ def test_what_is_gone_after_the_run() -> None:
     assert only_once(argv + others) == [*argv[2:], "/dev/stdin"]
 
 
-def test_the_command_that_a_person_has_typed() -> None:
+def test_typed_command_is_taken_from_the_environment_once() -> None:
     environment = {"K8N_TYPED_COMMAND": '["ansible-playbook", "k8n.cluster.up"]', "A": "b"}
     assert command.typed(["x"], environment) == (["ansible-playbook", "k8n.cluster.up"], True)
     assert environment == {"A": "b"}
@@ -133,5 +133,5 @@ def test_the_command_that_a_person_has_typed() -> None:
 
 
 @pytest.mark.parametrize("value", ["", "x", "{}", "[]", "[1]", '"ansible"'])
-def test_what_is_no_such_command(value: str) -> None:
+def test_malformed_typed_command_is_ignored(value: str) -> None:
     assert command.typed(["x"], {"K8N_TYPED_COMMAND": value}) == (["x"], False)

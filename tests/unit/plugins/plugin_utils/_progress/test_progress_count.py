@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Done and total: always done <= total, whatever a playbook does."""
+"""Tests for the task counter. Whatever a playbook does, done never exceeds total."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class Role:
         return self._blocks
 
 
-def test_the_tasks_of_a_play_in_their_order() -> None:
+def test_tasks_of_a_play_are_listed_in_execution_order() -> None:
     common = Role(block(task("common")))
     play = Made(
         pre_tasks=[block(task("before"))],
@@ -59,7 +59,7 @@ def test_the_tasks_of_a_play_in_their_order() -> None:
     assert names == ["before", "common", "a", "b", "deep", "ever", "after"]
 
 
-def test_tags_leave_tasks_out() -> None:
+def test_tasks_are_filtered_by_tags() -> None:
     never = Made(tags=["never", "debug"])
     assert not chosen(never, ["all"], [])
     tagged = Made(tags=["etcd"], evaluate_tags=lambda only, skip, variables: "etcd" in only)
@@ -82,26 +82,26 @@ def three() -> Count:
     )
 
 
-def test_a_straight_run() -> None:
+def test_each_task_is_counted_once() -> None:
     count = three()
     assert (count.done, count.total, count.plays) == (0, 6, 3)
     count.play_started("one")
     assert count.task_started("a")
-    assert not count.task_started("a")  # on another host, with the strategy free
+    assert not count.task_started("a")  # the same task on another host, with the free strategy
     assert (count.done, count.total, count.play) == (1, 6, 1)
     count.task_started("b")
     count.play_started("two")
     assert (count.done, count.total) == (2, 6)
 
 
-def test_what_a_play_did_not_run_is_over_when_the_next_one_starts() -> None:
+def test_tasks_not_run_count_as_done_when_the_next_play_starts() -> None:
     count = three()
     count.play_started("one")
     count.play_started("three")
     assert (count.done, count.total, count.play) == (5, 6, 3)
 
 
-def test_an_included_task_joins_the_total() -> None:
+def test_included_task_increases_the_total() -> None:
     count = three()
     count.play_started("one")
     count.task_started("a")
@@ -120,7 +120,7 @@ def test_each_batch_of_hosts_runs_the_play_again() -> None:
     assert (count.done, count.total) == (6, 10)
 
 
-def test_what_a_play_is_likely_to_add_counts_until_it_is_over() -> None:
+def test_expected_includes_count_towards_the_total_until_the_play_ends() -> None:
     count = three()
     count.likely = {0: 2, 1: 4}
     assert count.total == 12
@@ -137,7 +137,7 @@ def test_what_a_play_is_likely_to_add_counts_until_it_is_over() -> None:
     assert (count.done, count.total) == (11, 12)
 
 
-def test_further_batches_are_what_a_play_has_more_and_a_play_without_a_task_has_no_say() -> None:
+def test_repeated_batches_are_recorded_as_extra_tasks_for_the_next_run() -> None:
     count = three()
     for _batch in range(3):
         count.play_started("one")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each entry of the table against the text that Ansible and Kubespray really print."""
+"""Tests for each entry of the known-failures table, against real Ansible and Kubespray output."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.failure impo
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.known import TABLE, explain
 
 KUBESPRAY = "/c/ansible_collections/kubernetes_sigs/kubespray"
-# Split, since ansible-test takes it for a call.
+# Split the word, because ansible-test would flag it as a function call.
 OPENING = "url" + "open"
 SSH = "Failed to connect to the host via ssh: "
 ANY = "Gathering Facts", "/home/me/site.yml:1"
@@ -73,7 +73,7 @@ ETCD_HEALTHY = (
     f"{KUBESPRAY}/roles/etcd/tasks/configure.yml:101",
 )
 DRAIN = "Drain node", f"{KUBESPRAY}/roles/upgrade/pre-upgrade/tasks/main.yml:1"
-# The message, the task and its place, and how the sentence that explains it begins.
+# Each row has a message, a task name, a task path and the start of the expected explanation.
 REAL = (
     (
         f"{SSH}No ED25519 host key is known for 10.94.1.2 and you have requested strict checking.\n"
@@ -166,7 +166,7 @@ REAL = (
         *KUBEADM,
         "The kubelet did not start",
     ),
-    # What kubeadm prints in every run is no reason: that it has asked the kubelet, that the unit is not enabled.
+    # Lines that kubeadm always prints (the kubelet check, the disabled unit) must not be taken for the cause.
     (
         "non-zero return code\nrc: 1\nstderr: \t[WARNING Service-Kubelet]: kubelet service is not enabled, please run"
         " 'systemctl enable kubelet.service'\nerror: error execution phase wait-control-plane: failed while waiting for"
@@ -177,7 +177,7 @@ REAL = (
     ),
     ("non-zero return code\nrc: 124", *KUBEADM, "The Kubernetes API server did not become ready"),
     ("non-zero return code\nrc: 124", *JOIN, "The host timed out while joining"),
-    # A mirror on the host's own port.
+    # A mirror on localhost:8080 must not be mistaken for kubectl without a kubeconfig.
     ("HTTP Error 404: Not Found http://localhost:8080/x", *DOWNLOAD, "The server responded"),
     (
         f"Status code was -1 and not [200]: Request failed: <{OPENING} error [Errno 111] Connection refused>",
@@ -362,12 +362,12 @@ REAL = (
 
 
 @pytest.mark.parametrize(("message", "task", "path", "meaning"), REAL)
-def test_it_is_explained(message: str, task: str, path: str, meaning: str) -> None:
+def test_known_failure_is_explained(message: str, task: str, path: str, meaning: str) -> None:
     (known,) = explain(message, task, path)
     assert known.meaning.startswith(meaning)
 
 
-def test_every_entry_has_a_real_text() -> None:
+def test_every_table_entry_is_covered_by_a_real_message() -> None:
     met = {
         known for message, task, path, _meaning in REAL for known in explain(message, task, path)
     }
@@ -377,7 +377,7 @@ def test_every_entry_has_a_real_text() -> None:
 @pytest.mark.parametrize(
     ("message", "task", "path"),
     [
-        # The sentence of Kubespray's checks is not for everybody's.
+        # The explanation for Kubespray's assertions must not apply to the user's own tasks.
         ("Assertion failed\nassertion: a == b", "My check", "/home/me/site.yml:7"),
         ("non-zero return code\nrc: 1", "Run my tool", "/home/me/site.yml:9"),
         (
@@ -386,7 +386,7 @@ def test_every_entry_has_a_real_text() -> None:
             "/home/me/site.yml:9",
         ),
         ("HTTP Error 404: Not Found", "Fetch mine", "/home/me/site.yml:9"),
-        # Words of a table's entry that stand for something else there.
+        # These messages contain words of a table entry, but have a different cause.
         (f"Request failed: <{OPENING} error [Errno 111] Connection refused>", *CALICO),
         ("Request failed", *DOWNLOAD),
         ("rc: 1\ncmd: nerdctl pull registry.test/toomanyrequests", *DOWNLOAD),
@@ -398,7 +398,7 @@ def test_every_entry_has_a_real_text() -> None:
         ("captured the adaptable block", *ANY),
     ],
 )
-def test_what_is_not_known_is_not_explained(message: str, task: str, path: str) -> None:
+def test_unknown_failure_is_not_explained(message: str, task: str, path: str) -> None:
     assert explain(message, task, path) == ()
 
 
@@ -412,7 +412,7 @@ REFUSED = (
 )
 
 
-def test_each_refusal_of_kubeadms_preflight_comes_with_its_own_cure() -> None:
+def test_each_kubeadm_preflight_error_has_its_own_fix() -> None:
     found = explain(REFUSED, *KUBEADM)
     assert [known.meaning for known in found] == [
         "kubeadm preflight error [SystemVerification]: The host uses cgroup v1, which Kubernetes 1.35 and later reject "
@@ -447,6 +447,6 @@ def test_only_a_missing_etcd_is_normal() -> None:
     assert [known.meaning for known in TABLE if known.normal] == ["etcd is not installed yet."]
 
 
-def test_a_cluster_directory_has_a_known_hosts_of_its_own() -> None:
+def test_host_key_fix_updates_the_cluster_directorys_known_hosts() -> None:
     (known,) = explain(REAL[0][0], *ANY)
     assert known.fix.endswith("k8n.cluster.init -e k8n_dir=. -e k8n_trust_host_keys=true")

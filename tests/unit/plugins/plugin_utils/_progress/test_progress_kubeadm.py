@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every check of kubeadm's preflight has its own sentence, and a host cannot put words into ours."""
+"""Tests that every kubeadm preflight error is explained, and that a host cannot inject text into the explanation."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import re
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.kubeadm import REFUSALS, refused
 
-# Every Name() of Kubernetes 1.35.4 below cmd/kubeadm/app/{preflight,phases/upgrade}, with a text of that check.
+# Every check Name() of Kubernetes 1.35.4 in cmd/kubeadm/app/{preflight,phases/upgrade}, with a sample message.
 NAMES = {
     "NumCPU": "the number of available CPUs 1 is less than the required 2",
     "Mem": "the system RAM (1500 MB) is less than the minimum 1700 MB",
@@ -47,7 +47,7 @@ NAMES = {
     "CoreDNSUnsupportedPlugins": "CoreDNS cannot migrate the following plugins",
     "CoreDNSMigration": "CoreDNS will not be upgraded",
 }
-# One check with more than one reason.
+# SystemVerification can fail for several reasons.
 REASONS = (
     ("SystemVerification", "cgroups v1 support is deprecated", "cgroup v1"),
     ("SystemVerification", "missing required cgroups: memory", "cgroup controller"),
@@ -60,7 +60,7 @@ def printed(*lines: str) -> str:
 
 
 @pytest.mark.parametrize(("name", "text"), NAMES.items())
-def test_every_name_is_in_the_table(name: str, text: str) -> None:
+def test_every_kubeadm_check_has_an_explanation(name: str, text: str) -> None:
     ((meaning, fix),) = refused(printed(f"\t[ERROR {name}]: {text}"))
     assert meaning.startswith(f"kubeadm preflight error [{name}]: ")
     assert "See kubeadm" not in meaning
@@ -68,12 +68,12 @@ def test_every_name_is_in_the_table(name: str, text: str) -> None:
 
 
 @pytest.mark.parametrize(("name", "text", "said"), REASONS)
-def test_one_name_has_several_reasons(name: str, text: str, said: str) -> None:
+def test_explanation_depends_on_the_reason_in_the_message(name: str, text: str, said: str) -> None:
     ((meaning, _fix),) = refused(printed(f"\t[ERROR {name}]: {text}"))
     assert said in meaning
 
 
-def test_every_entry_is_met() -> None:
+def test_every_table_entry_is_covered() -> None:
     lines = [*NAMES.items(), *((name, text) for name, text, _said in REASONS)]
     met = set()
     for name, text in lines:
@@ -87,7 +87,7 @@ def test_every_entry_is_met() -> None:
     ] == []
 
 
-def test_where_a_line_begins_and_that_it_comes_once() -> None:
+def test_errors_match_only_at_line_start_and_are_deduplicated() -> None:
     twice = printed("[ERROR Mem]: a", "\t[ERROR Mem]: b", "cmd: kubeadm init # [ERROR Swap]: c")
     assert [meaning.partition("]")[0] for meaning, _fix in refused(twice)] == [
         "kubeadm preflight error [Mem"
@@ -104,11 +104,11 @@ def test_where_a_line_begins_and_that_it_comes_once() -> None:
         printed("[ERROR \u202eMem]: x"),
     ],
 )
-def test_what_is_no_name_is_not_shown_as_one(message: str) -> None:
+def test_lines_that_are_not_kubeadm_errors_are_ignored(message: str) -> None:
     assert refused(message) == []
 
 
-def test_a_host_that_prints_a_thousand() -> None:
+def test_long_error_list_is_truncated() -> None:
     found = refused(printed(*(f"[ERROR N{number}]: x" for number in range(1000))))
     assert len(found) == 13
     assert found[-1] == (

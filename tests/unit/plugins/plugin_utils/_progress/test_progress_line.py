@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the line says, at every width."""
+"""Tests for the text of the status line at every terminal width."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def running() -> tuple[Count, State]:
     return count, state
 
 
-def test_all_of_it() -> None:
+def test_line_shows_count_time_estimate_hosts_and_task() -> None:
     count, state = running()
     assert line.live(count, state, 341, 120) == (
         "2/3 | 3:12 ~5:41 left | 3 busy | Install etcd > etcd : Wait for the cluster t2"
@@ -51,7 +51,7 @@ def test_the_first_run_has_no_estimate_and_a_single_host_has_a_name() -> None:
     )
 
 
-def test_a_lost_host_does_not_wait() -> None:
+def test_failed_or_unreachable_host_is_not_counted_as_waiting() -> None:
     state = running()[1]
     for host in ("node1", "node3"):
         state.host_ended(host, "t2")
@@ -60,7 +60,7 @@ def test_a_lost_host_does_not_wait() -> None:
     assert line.hosts(state) == "node2 busy"
 
 
-def test_retries() -> None:
+def test_retry_is_shown_until_the_next_task() -> None:
     count, state = running()
     state.retry = "try 2 of 4 on node2"
     assert line.plain(count, state, None) == (
@@ -71,7 +71,7 @@ def test_retries() -> None:
 
 
 @pytest.mark.parametrize("columns", range(1, 121))
-def test_no_width_makes_it_wrap(columns: int) -> None:
+def test_line_never_wraps(columns: int) -> None:
     count, state = running()
     state.play = "漢字" * 10
     assert width(line.live(count, state, 341, columns)) < max(columns, 2)

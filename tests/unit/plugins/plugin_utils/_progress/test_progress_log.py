@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where the log goes, who may read it, and what is in it."""
+"""Tests for the location, permissions and content of the log file."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def no_registered_secrets(monkeypatch):
     monkeypatch.setattr(masking, "mask_secrets", None)
 
 
-def test_the_option_comes_first_then_the_config_then_this_folder(
+def test_log_directory_prefers_option_then_config_then_working_directory(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
@@ -55,7 +55,7 @@ def test_a_file_for_each_run_that_only_its_owner_reads(tmp_path: Path) -> None:
     assert names[1] == names[0].replace(".log", "-2.log")
 
 
-def test_the_next_folder_where_one_cannot_be_made(tmp_path: Path) -> None:
+def test_next_directory_is_used_if_one_cannot_be_created(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
     path, stream = open_log([tmp_path / "file" / "logs", tmp_path / "logs"], "a.yml", NOON)
     stream.close()
@@ -64,7 +64,7 @@ def test_the_next_folder_where_one_cannot_be_made(tmp_path: Path) -> None:
         open_log([tmp_path / "file" / "logs"], "a.yml", NOON)
 
 
-def test_a_full_disk_is_told_once_and_stops_nothing() -> None:
+def test_full_disk_is_reported_once_and_does_not_stop_the_run() -> None:
     said: list[str] = []
     log = Log(os.fdopen(os.open("/dev/full", os.O_WRONLY), "w"), said.append)
     log.write("x" * 100_000)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is for the log alone, and what is not."""
+"""Tests for which messages and warnings go only to the log, and which are also shown."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import quiet
 
 @pytest.fixture
 def tree(tmp_path: Path) -> Path:
-    """A Kubespray, by what tells one."""
+    """Create a tree that is recognised as Kubespray by its kubespray_defaults role, and one that is not."""
     (tmp_path / "kubespray" / "roles" / "kubespray_defaults").mkdir(parents=True)
     (tmp_path / "mine" / "roles").mkdir(parents=True)
     return tmp_path
 
 
-def test_which_tasks_are_kubesprays(tree: Path) -> None:
+def test_kubespray_tasks_are_recognised_by_their_path(tree: Path) -> None:
     assert quiet.of_kubespray(f"{tree}/kubespray/roles/kubernetes/node-label/tasks/main.yml:38")
     assert quiet.of_kubespray(f"{tree}/kubespray/playbooks/cluster.yml:7")
     assert not quiet.of_kubespray(f"{tree}/mine/roles/kubernetes/tasks/main.yml:38")
@@ -32,9 +32,9 @@ def test_which_tasks_are_kubesprays(tree: Path) -> None:
     "line",
     ["true", '"role_node_labels": []', "Pull docker.io/library/haproxy required is: False", "https://x/error"],
 )  # fmt: skip
-def test_values_of_kubesprays(tree: Path, line: str) -> None:
+def test_kubespray_debug_values_are_hidden(tree: Path, line: str) -> None:
     assert quiet.message(f"{tree}/kubespray/roles/download/tasks/main.yml:1", [line])
-    # What the user's own tasks show, he wants to see.
+    # Output of the user's own tasks is always shown.
     assert not quiet.message(f"{tree}/mine/roles/download/tasks/main.yml:1", [line])
 
 
@@ -46,7 +46,7 @@ def test_values_of_kubesprays(tree: Path, line: str) -> None:
         "Failed to configure route reflector - Retrying...",
     ],
 )
-def test_what_kubespray_says_to_the_user(tree: Path, line: str) -> None:
+def test_kubespray_warnings_and_failure_notices_are_shown(tree: Path, line: str) -> None:
     assert not quiet.message(f"{tree}/kubespray/roles/docker/tasks/main.yml:1", [line])
 
 
@@ -68,7 +68,7 @@ def test_what_kubespray_says_to_the_user(tree: Path, line: str) -> None:
         ("[WARNING]: raw module does not support the environment keyword\n", False),
     ],
 )  # fmt: skip
-def test_warnings_of_what_is_meant_so(tree: Path, text: str, anywhere: bool) -> None:
+def test_expected_warnings_are_hidden(tree: Path, text: str, anywhere: bool) -> None:
     assert quiet.warning(text, f"{tree}/kubespray/roles/etcd/tasks/main.yml:1")
     assert quiet.warning(text, f"{tree}/mine/site.yml:1") is anywhere
 

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The total against its true end, over a recorded first installation of a cluster.
+"""Tests that compare the estimated task total with the final one, using a recorded first installation.
 
-RECORDED is what the callback printed into a file in `make demo` on 2026-12-19, with three hosts and Kubespray v2.31.0.
-Its totals are the tasks that were known at that moment.
+RECORDED is the callback's output to a file in `make demo`, with three hosts and Kubespray v2.31.0. Each total in it is
+the number of tasks known at that moment.
 """
 
 from __future__ import annotations
@@ -75,7 +75,7 @@ _LINE = re.compile(
 
 
 class Moment(NamedTuple):
-    """A line; play is the name of one that starts there."""
+    """One line of RECORDED. `play` is the name of the play that starts there, if any."""
 
     play: str
     done: int
@@ -101,9 +101,9 @@ def moments() -> list[Moment]:
 
 
 def replayed(included: dict[str, int], earlier: Count | None = None) -> tuple[list[int], Count]:
-    """The total at each of the moments, as Count has it when the same tasks start again, and the Count in the end.
+    """Replay the recording through a Count, and return the total at each moment and the final Count.
 
-    included is what the plays include by their names; earlier is the Count of a run before.
+    `included` maps a play's name to its expected number of included tasks. `earlier` is the Count of a previous run.
     """
     recorded = moments()
     starts = [moment for moment in recorded if moment.play]
@@ -128,7 +128,7 @@ def replayed(included: dict[str, int], earlier: Count | None = None) -> tuple[li
         while count.done < moment.done:
             count.task_started(str(foreseen))
             foreseen += 1
-        # A play whose first task is a handler, which does not count, begins a task earlier than its line says.
+        # Handlers are not counted, so a play that starts with one begins a task earlier than its line shows.
         assert abs(count.done - moment.done) <= 2, moment
         found.append(count.total)
     assert abs(count.total - recorded[-1].known) <= 2
@@ -136,23 +136,23 @@ def replayed(included: dict[str, int], earlier: Count | None = None) -> tuple[li
 
 
 def worst(totals: list[int]) -> float:
-    """How far the total is from its true end, from the second minute on."""
+    """Return the largest relative error of the total after the first minute."""
     end = moments()[-1].known
     seen = zip(moments(), totals, strict=True)
     return max(abs(total - end) / end for moment, total in seen if moment.seconds >= 60)
 
 
-def test_a_first_run_has_about_its_true_total_from_the_second_minute_on() -> None:
+def test_first_run_total_is_within_five_percent_after_a_minute() -> None:
     assert worst(replayed({})[0]) > 0.4
     assert worst(replayed(INCLUDED)[0]) < 0.05
 
 
 @pytest.mark.parametrize("share", [0.6, 1.4])
-def test_so_it_has_where_much_more_or_less_is_included(share: float) -> None:
+def test_total_stays_close_if_the_expected_includes_are_far_off(share: float) -> None:
     included = {play: round(share * number) for play, number in INCLUDED.items()}
     assert worst(replayed(included)[0]) < 0.2
 
 
-def test_an_earlier_run_says_it_from_the_start() -> None:
+def test_earlier_run_gives_the_exact_total_from_the_start() -> None:
     _totals, first = replayed(INCLUDED)
     assert set(replayed({}, first)[0]) == {first.total}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is printed of failures: all of it, at once, and only once."""
+"""Tests that failures are printed in full, immediately and only once."""
 
 from __future__ import annotations
 
@@ -41,12 +41,12 @@ def report(out: Said) -> Report:
     return Report(out, lambda text: None, 60)
 
 
-def test_a_host_that_stands_for_all_is_not_blamed(report: Report, out: Said) -> None:
+def test_run_once_failure_is_marked_as_applying_to_all_hosts(report: Report, out: Said) -> None:
     report.failed(result("node1", {"msg": "3 to fix"}, run_once=True), "node1", False)
     assert out[0][1].startswith("FAILED  node1 (once, for all hosts)  Run it\n")
 
 
-def test_a_failure_in_full(report: Report, out: Said) -> None:
+def test_failure_is_printed_in_full(report: Report, out: Said) -> None:
     values = {
         "changed": True,
         "cmd": ["sh", "-c", "x"],
@@ -72,7 +72,7 @@ def test_a_failure_in_full(report: Report, out: Said) -> None:
     ]
 
 
-def test_a_further_host_that_fails_in_the_same_way_takes_a_line(report: Report, out: Said) -> None:
+def test_same_failure_on_another_host_takes_one_line(report: Report, out: Said) -> None:
     report.failed(result("node1", {"msg": "no"}), "node1", False)
     report.failed(result("node2", {"msg": "no"}), "node2", False)
     report.failed(result("node3", {"msg": "other"}), "node3", False)
@@ -83,7 +83,7 @@ def test_a_further_host_that_fails_in_the_same_way_takes_a_line(report: Report, 
     ]
 
 
-def test_what_it_means_is_said_once_for_a_task(report: Report, out: Said) -> None:
+def test_explanation_is_printed_once_per_task(report: Report, out: Said) -> None:
     for host in ("node1", "node2"):
         report.unreachable(
             result(host, {"msg": f"ssh: connect to host {host}: Connection refused"}), host
@@ -98,7 +98,7 @@ def test_what_it_means_is_said_once_for_a_task(report: Report, out: Said) -> Non
     assert [color for color, _text in out] == ["unreachable", "plain", "unreachable"]
 
 
-def test_each_refusal_of_kubeadm_is_said_once_for_all_hosts(report: Report, out: Said) -> None:
+def test_each_kubeadm_error_is_explained_once_for_all_hosts(report: Report, out: Said) -> None:
     for host, name in (("node1", "Mem"), ("node2", "Mem"), ("node3", "NumCPU")):
         stderr = f"[preflight] Some fatal errors occurred:\n\t[ERROR {name}]: x\n\t[ERROR Swap]: \x1b[2Jy\n"
         report.failed(result(host, {"msg": "non-zero return code", "stderr": stderr}), host, False)
@@ -134,7 +134,7 @@ def test_ignored_failures_of_a_task_take_one_line(report: Report, out: Said) -> 
     ]
 
 
-def test_the_items_of_a_loop_are_said_one_by_one(report: Report, out: Said) -> None:
+def test_failed_loop_items_are_printed_individually(report: Report, out: Said) -> None:
     report.item_failed(result("node1", {"msg": "no"}), "node1", "a")
     report.item_failed(result("node1", {"msg": "no"}), "node1", "b")
     report.failed(result("node1", {"msg": "One or more items failed"}), "node1", False)
@@ -144,7 +144,7 @@ def test_the_items_of_a_loop_are_said_one_by_one(report: Report, out: Said) -> N
     ]
 
 
-def test_ignored_items(report: Report, out: Said) -> None:
+def test_ignored_loop_items_take_one_line(report: Report, out: Said) -> None:
     for item in "ab":
         report.item_failed(result("node1", {"msg": "no"}, ignore_errors=True), "node1", item)
     report.failed(result("node1", {"msg": "One or more items failed"}), "node1", True)
@@ -152,7 +152,7 @@ def test_ignored_items(report: Report, out: Said) -> None:
     assert out == [("ignored", "ignored  node1  Run it: no")]
 
 
-def test_a_rescue_is_announced_but_not_to_its_own_tasks(report: Report, out: Said) -> None:
+def test_rescue_is_announced_except_for_failures_inside_it(report: Report, out: Said) -> None:
     rescuing = Made(_uuid="Fix")
     block = Made(_uuid="block", rescue=[rescuing], _parent=None)
     report.failed(result("node1", {"msg": "no"}, "Run it", parent=block), "node1", False)
@@ -163,7 +163,7 @@ def test_a_rescue_is_announced_but_not_to_its_own_tasks(report: Report, out: Sai
     ]
 
 
-def test_a_message_of_the_playbook_comes_once(report: Report, out: Said) -> None:
+def test_same_debug_message_is_printed_once(report: Report, out: Said) -> None:
     for host in ("node1", "node2"):
         report.message(result(host, {"msg": "hello\nthere", "changed": False}), host)
     report.message(result("node1", {"x": [1], "changed": False}, "Other"), "node1")
@@ -185,11 +185,13 @@ def test_a_message_of_the_playbook_comes_once(report: Report, out: Said) -> None
         ({"changed": False, "_ansible_x": 1}, ["The module gave no reason."]),
     ],
 )  # fmt: skip
-def test_what_the_module_said(values: dict[str, Any], lines: list[str]) -> None:
+def test_error_lines_are_extracted_from_the_module_result(
+    values: dict[str, Any], lines: list[str]
+) -> None:
     assert list(said(values)) == lines
 
 
-def test_core_2_19_keeps_the_cause_beside_the_result() -> None:
+def test_cause_is_read_from_the_error_chain_of_ansible_core_2_19() -> None:
     missing = Made(msg="[Errno 2] No such file: 'etcd'", chain=None)
     executing = Made(msg="Error executing command.", chain=Made(event=missing))
     module = Made(msg="Module failed.", chain=Made(event=executing))
@@ -201,7 +203,7 @@ def test_core_2_19_keeps_the_cause_beside_the_result() -> None:
     assert causes(None) == []
 
 
-def test_diffs_of_what_has_changed() -> None:
+def test_diffs_are_sanitised_and_limited_to_changed_results() -> None:
     assert diffs({"changed": True, "diff": {"after": "x"}}) == [{"after": "x"}]
     assert diffs({"changed": False, "diff": {"after": "x"}}) == []
     hostile = {"before": {"path": "\x1b]0;evil\x07"}, "after": "a\n\x1b[2Jb", "dst_larger": 1}

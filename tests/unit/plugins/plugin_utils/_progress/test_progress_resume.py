@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The command that goes on, and when something shorter than the same command is safe."""
+"""Tests for the suggested resume command, and for when --limit or --start-at-task is safe."""
 
 from __future__ import annotations
 
@@ -39,7 +39,9 @@ def task(**values: Any) -> Any:
         ({"source": {"command": "echo {{ hostvars['a'].x }}"}}, False, True),
     ],
 )
-def test_what_a_task_leaves_and_shares(values: dict[str, Any], leaves: bool, shares: bool) -> None:
+def test_step_records_whether_later_tasks_or_other_hosts_depend_on_it(
+    values: dict[str, Any], leaves: bool, shares: bool
+) -> None:
     assert resume.step(task(**values)) == Step("Run it", leaves, shares)
 
 
@@ -56,7 +58,9 @@ def test_what_a_task_leaves_and_shares(values: dict[str, Any], leaves: bool, sha
         ({"vars_prompt": [{"name": "x"}]}, False),
     ],
 )
-def test_a_plain_play(values: dict[str, Any], wanted: bool) -> None:
+def test_play_is_plain_only_without_roles_handlers_or_special_settings(
+    values: dict[str, Any], wanted: bool
+) -> None:
     play = {
         "roles": [], "handlers": [], "serial": [], "vars_prompt": [], "any_errors_fatal": False,
         "max_fail_percentage": None, "strategy": "linear", **values,
@@ -64,24 +68,24 @@ def test_a_plain_play(values: dict[str, Any], wanted: bool) -> None:
     assert resume.plain(Made(**play)) is wanted
 
 
-def test_start_at_task() -> None:
+def test_start_at_task_is_offered_only_if_safe_and_unambiguous() -> None:
     steps = [Step("a", False, False), Step("b", False, True), Step("c", True, True)]
     assert resume.start_at(steps, "b")
-    assert resume.start_at(steps, "c")  # what c leaves comes after it
+    assert resume.start_at(steps, "c")  # only later tasks depend on c
     assert not resume.start_at([*steps, Step("d", False, False)], "d")
-    assert not resume.start_at([*steps, Step("a", False, False)], "a")  # which of the two?
+    assert not resume.start_at([*steps, Step("a", False, False)], "a")  # the name is ambiguous
     assert not resume.start_at(steps, "Gathering Facts")
     assert not resume.start_at([Step("{{ x }}", False, False)], "{{ x }}")
 
 
-def test_the_same_command_of_kubespray() -> None:
+def test_advice_repeats_the_same_command() -> None:
     assert resume.advice("ansible-playbook site.yml -b", False, ONE_OF_TWO) == [
         "TO GO ON, fix the error above, then run:",
         "  ansible-playbook site.yml -b",
     ]
 
 
-def test_the_same_command_of_another_playbook() -> None:
+def test_advice_explains_masked_secrets() -> None:
     assert resume.advice("ansible-playbook x.yml", True, ONE_OF_TWO) == [
         "TO GO ON, fix the error above, then run:",
         "  ansible-playbook x.yml",
@@ -89,7 +93,7 @@ def test_the_same_command_of_another_playbook() -> None:
     ]
 
 
-def test_a_shorter_command_where_it_is_safe() -> None:
+def test_advice_adds_limit_and_start_at_task_if_safe() -> None:
     lines = resume.advice("ansible-playbook x.yml", False, ONE_OF_TWO, limit=True, start=True)
     assert lines == [
         "TO GO ON, fix the error above, then run:",
@@ -99,7 +103,7 @@ def test_a_shorter_command_where_it_is_safe() -> None:
     ]
 
 
-def test_no_limit_where_all_hosts_failed() -> None:
+def test_no_limit_is_added_if_all_hosts_failed() -> None:
     lines = resume.advice(
         "x", False, Failed(["a", "b"], others=False, task="t"), limit=True, start=True
     )  # fmt: skip
@@ -118,7 +122,7 @@ NOT_READY = Failed(
 )
 
 
-def test_a_wait_that_would_come_again_is_left_out() -> None:
+def test_advice_skips_a_wait_that_would_time_out_again() -> None:
     lines = resume.advice("ansible-playbook c.yml -b", False, NOT_READY, waits=True)
     assert lines[1:5] == [
         "  ansible-playbook c.yml -b -e control_plane_node_become_ready_tries=0",
@@ -131,17 +135,19 @@ def test_a_wait_that_would_come_again_is_left_out() -> None:
 @pytest.mark.parametrize(
     ("command", "failed", "waits"),
     [
-        # Our own playbook finds out by itself.
+        # The playbooks of this collection detect this case themselves.
         ("x", NOT_READY, False),
         ("x", ONE_OF_TWO, True),
         ("x -e control_plane_node_become_ready_tries=0", NOT_READY, True),
     ],
 )
-def test_a_wait_that_is_left_alone(command: str, failed: Failed, waits: bool) -> None:
+def test_wait_variable_is_not_added_unless_needed(
+    command: str, failed: Failed, waits: bool
+) -> None:
     assert resume.advice(command, False, failed, waits=waits)[1] == f"  {command}"
 
 
-def test_what_the_shell_had_ready_is_given_again() -> None:
+def test_advice_flags_temporary_shell_input() -> None:
     lines = resume.advice("x -i /dev/fd/63", False, ONE_OF_TWO, once=["/dev/fd/63"], columns=200)
     assert lines[2] == (
         "  /dev/fd/63 is temporary shell input, valid only for this run: use what you originally typed."

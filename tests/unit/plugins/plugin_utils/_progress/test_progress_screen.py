@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The line at the bottom, and what goes above it."""
+"""Tests for the status line at the bottom of the terminal, and for the output printed above it."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ ERASE = "\r\x1b[K"
 
 
 class Display:
-    """As much of Ansible's as is used."""
+    """A minimal stand-in for Ansible's Display."""
 
     def __init__(self) -> None:
         self._lock = threading.RLock()
@@ -36,7 +36,7 @@ class Line:
 
 
 class Out:
-    """All that was written since the test began."""
+    """Accumulates all standard output since the test began."""
 
     def __init__(self, capsys: pytest.CaptureFixture[str]) -> None:
         self._capsys = capsys
@@ -53,7 +53,7 @@ def out(capsys: pytest.CaptureFixture[str]) -> Out:
 
 
 class Case:
-    """A screen without its thread: the test draws."""
+    """A Screen without its background thread, so that the test controls each redraw."""
 
     def __init__(self, live: bool = True) -> None:
         self.display = Display()
@@ -85,7 +85,7 @@ def test_a_line_is_drawn_only_when_it_changes(out: Out) -> None:
     assert out.getvalue() == "\r1/2 | 0:01\x1b[K\r2/2 | 0:02\x1b[K"
 
 
-def test_what_is_said_and_what_ansible_prints_goes_above_it(out: Out) -> None:
+def test_messages_and_ansible_output_appear_above_the_status_line(out: Out) -> None:
     case = Case()
     case.screen._draw()
     case.screen.say("FAILED  node1")
@@ -99,7 +99,7 @@ def test_what_is_said_and_what_ansible_prints_goes_above_it(out: Out) -> None:
     assert case.copied == ["[WARNING]: something", "again"]
 
 
-def test_no_line_while_the_user_is_asked(out: Out) -> None:
+def test_status_line_is_erased_during_a_prompt(out: Out) -> None:
     case = Case()
     case.screen._draw()
     case.line.text = ""
@@ -109,7 +109,7 @@ def test_no_line_while_the_user_is_asked(out: Out) -> None:
     assert out.getvalue() == f"\r1/2 | 0:01\x1b[K{ERASE}"
 
 
-def test_what_is_unseen_is_only_copied(out: Out) -> None:
+def test_hidden_output_goes_only_to_the_log(out: Out) -> None:
     case = Case()
     with case.screen.unseen():
         case.display.display("[ERROR]: Task failed")
@@ -118,7 +118,7 @@ def test_what_is_unseen_is_only_copied(out: Out) -> None:
     assert case.copied == ["[ERROR]: Task failed", "seen"]
 
 
-def test_the_end_leaves_display_as_it_was(out: Out) -> None:
+def test_stop_restores_the_original_display(out: Out) -> None:
     case = Case()
     case.screen._draw()
     case.screen.stop()
@@ -129,7 +129,9 @@ def test_the_end_leaves_display_as_it_was(out: Out) -> None:
     assert case.copied == []
 
 
-def test_a_worker_only_hands_on(out: Out, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_forked_worker_passes_output_straight_through(
+    out: Out, monkeypatch: pytest.MonkeyPatch
+) -> None:
     case = Case()
     case.screen._draw()
     pid = os.getpid()
@@ -140,7 +142,7 @@ def test_a_worker_only_hands_on(out: Out, monkeypatch: pytest.MonkeyPatch) -> No
     assert case.copied == []
 
 
-def test_a_terminal_that_is_gone_does_not_end_the_run(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_lost_terminal_does_not_fail_the_run(monkeypatch: pytest.MonkeyPatch) -> None:
     class Gone(io.StringIO):
         def write(self, text: str) -> int:
             raise OSError(5, "Input/output error")
@@ -151,12 +153,12 @@ def test_a_terminal_that_is_gone_does_not_end_the_run(monkeypatch: pytest.Monkey
     assert case.screen._live is False
 
 
-def test_a_file_gets_a_line_when_nothing_else_was_said_for_a_while(out: Out) -> None:
+def test_non_terminal_output_gets_a_status_line_after_a_quiet_period(out: Out) -> None:
     case = Case(live=False)
     beats = iter([False, False, False, False, True])
 
     class Beat:
-        """Each wait is ten seconds."""
+        """A fake Event whose every wait advances the clock by ten seconds."""
 
         def wait(self, seconds: float) -> bool:
             case.now += 10
@@ -186,7 +188,9 @@ def test_a_file_gets_a_line_when_nothing_else_was_said_for_a_while(out: Out) -> 
         ({}, True, False),
     ],
 )
-def test_where_a_line_can_live(environment: dict[str, str], terminal: bool, live: bool) -> None:
+def test_live_status_line_needs_a_capable_terminal_outside_ci(
+    environment: dict[str, str], terminal: bool, live: bool
+) -> None:
     class Stream:
         def isatty(self) -> bool:
             return terminal
@@ -194,5 +198,5 @@ def test_where_a_line_can_live(environment: dict[str, str], terminal: bool, live
     assert is_live(Stream(), environment) is live
 
 
-def test_no_terminal_has_a_width() -> None:
+def test_width_defaults_to_80_without_a_terminal() -> None:
     assert screens._columns() == 80

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The closing lines."""
+"""Tests for the summary printed at the end of a run."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def ran() -> tuple[State, Count]:
     return state, count
 
 
-def test_a_good_end() -> None:
+def test_summary_of_a_successful_run() -> None:
     state, count = ran()
     state.changed["node1"] = 2
     assert closing(state, count, LOG, []) == [
@@ -49,7 +49,7 @@ def test_a_good_end() -> None:
     assert slowest(state) == "\nSLOWEST TASKS\n     1:05  Task c\n    2.3 s  Task b"
 
 
-def test_check_mode_is_told() -> None:
+def test_summary_mentions_check_mode() -> None:
     state, count = ran()
     head = closing(state, count, None, [], check=True)
     assert head[0][0] == (
@@ -58,7 +58,7 @@ def test_check_mode_is_told() -> None:
     assert head[1][0].endswith("\nThere is no log of this run.")
 
 
-def test_a_bad_end_names_only_the_hosts_where_something_is_wrong() -> None:
+def test_failure_summary_names_only_failed_and_unreachable_hosts() -> None:
     state, count = ran()
     state.changed.update({"node1": 2, "node2": 1})
     state.failed["node2"] = "Task b"
@@ -75,7 +75,7 @@ def test_a_bad_end_names_only_the_hosts_where_something_is_wrong() -> None:
     assert rest.endswith("\n\nFull log: /prod/logs/a.log\n\nTO GO ON, run:\n  x")
 
 
-def test_all_hosts_unreachable_is_said_loudly() -> None:
+def test_summary_highlights_that_all_hosts_are_unreachable() -> None:
     state, count = ran()
     state.hosts.add("localhost")
     state.unreachable = dict.fromkeys(("node1", "node2", "node10"), "Task a")
@@ -85,7 +85,7 @@ def test_all_hosts_unreachable_is_said_loudly() -> None:
     )
 
 
-def test_the_only_host_unreachable() -> None:
+def test_summary_names_the_only_host_if_it_is_unreachable() -> None:
     state, count = State(), Count([])
     state.hosts = {"node1"}
     state.unreachable = {"node1": "Task a"}
@@ -93,7 +93,7 @@ def test_the_only_host_unreachable() -> None:
     assert head[-1] == "node1 IS UNREACHABLE: the remaining tasks did not run."
 
 
-def test_broken_off() -> None:
+def test_summary_of_an_interrupted_run() -> None:
     state, count = ran()
     head, kind = closing(state, count, LOG, [], interrupted=True)[0]
     assert (head, kind) == ("\nINTERRUPTED after 1:07, at task 3 of 3, nothing changed.", "interrupted")  # fmt: skip
@@ -119,7 +119,7 @@ def failed_screen(cause, recent=()):
     )
 
 
-def test_the_last_screen_has_a_whole_fix_or_no_command():
+def test_summary_fits_one_screen_and_never_shows_a_partial_fix():
     command, seen = f"rm {'x' * 90}", set()
     for words in range(1, 400, 7):
         screen = failed_screen(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The estimate of the rest, and the file that it comes from."""
+"""Tests for estimating the remaining time, and for the timings file behind the estimate."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.timings impo
 RUN = Run(100.0, {0: 3, 2: 1}, [("a", 0.0), ("b", 10.0), ("c", 70.0), ("b", 90.0)])
 
 
-def test_the_rest_depends_on_where_the_run_is() -> None:
+def test_remaining_time_depends_on_the_current_task() -> None:
     estimate = Estimate(RUN)
     assert estimate.rest(0) is None
     estimate.task_started("a", 5)
     assert estimate.rest(5) == 100
     assert estimate.rest(9) == 96
-    assert estimate.rest(500) == 90  # a took 10 seconds; what comes after it still needs 90
+    assert estimate.rest(500) == 90  # a took 10 s last time; the later tasks still need 90 s
     estimate.task_started("never seen", 510)
     assert estimate.rest(510) == 90
     estimate.task_started("b", 520)
     assert estimate.rest(550) == 60
-    estimate.task_started("b", 560)  # its second start
+    estimate.task_started("b", 560)  # the second run of b
     assert estimate.rest(560) == 10
 
 
@@ -38,16 +38,16 @@ def test_no_estimate_on_the_first_run() -> None:
     assert estimate.rest(2) is None
 
 
-def test_runs_are_alike_by_playbook_class_of_size_and_options() -> None:
+def test_run_key_depends_on_playbook_plays_size_class_and_options() -> None:
     keys = [timings.key("site.yml", ["a", "b"], hosts, ()) for hosts in (0, 1, 2, 3, 4, 7, 8)]
     assert keys == [f"site.yml a949a1043b hosts<{less}" for less in (1, 2, 4, 4, 8, 8, 16)]
     assert timings.key("site.yml", ["a", "b"], 3, ["limit=etcd"]) == f"{keys[3]} limit=etcd"
-    # As with -e k8n_playbook=scale.
+    # The same playbook can have different plays, as with -e k8n_playbook=scale.
     assert timings.key("site.yml", ["a", "c"], 3, ()) != keys[3]
     assert timings.task_key(1, "a.yml:3", "x") != timings.task_key(2, "a.yml:3", "x")
 
 
-def test_what_is_kept_comes_back(tmp_path: Path) -> None:
+def test_saved_timings_can_be_loaded(tmp_path: Path) -> None:
     timings.save(tmp_path, "one", RUN)
     timings.save(tmp_path, "two", Run(5.04, {}, []))
     assert timings.load(tmp_path, "one") == RUN
@@ -57,7 +57,7 @@ def test_what_is_kept_comes_back(tmp_path: Path) -> None:
     assert [path.name for path in tmp_path.iterdir()] == ["timings.json"]
 
 
-def test_the_oldest_go(tmp_path: Path) -> None:
+def test_oldest_runs_are_evicted(tmp_path: Path) -> None:
     for number in range(25):
         timings.save(tmp_path, str(number), RUN)
     timings.save(tmp_path, "5", RUN)
@@ -71,20 +71,20 @@ def test_the_oldest_go(tmp_path: Path) -> None:
      '{"version":2,"runs":{"k":{"seconds":1,"more":{"0":1e999},"starts":[]}}}',
      '{"version":2,"runs":{"k":{"seconds":1,"more":[7],"starts":[]}}}'],
 )  # fmt: skip
-def test_a_broken_run_is_no_estimate_and_is_replaced(tmp_path: Path, content: str) -> None:
+def test_corrupt_run_entry_is_ignored_and_replaced(tmp_path: Path, content: str) -> None:
     (tmp_path / "timings.json").write_text(content)
     assert timings.load(tmp_path, "k") is None
     timings.save(tmp_path, "k", RUN)
     assert timings.load(tmp_path, "k") == RUN
 
 
-def test_a_folder_that_cannot_be_written_to_says_so(tmp_path: Path) -> None:
+def test_unwritable_directory_raises_state_error(tmp_path: Path) -> None:
     (tmp_path / "missing").touch()
     with pytest.raises(StateError):
         timings.save(tmp_path / "missing", "k", RUN)
 
 
-def test_on_other_hosts_the_plays_have_as_many_tasks(tmp_path: Path) -> None:
+def test_task_counts_are_reused_across_cluster_sizes(tmp_path: Path) -> None:
     def key(hosts: int, *options: str, plays: str = "ab") -> str:
         return timings.key("site.yml", plays, hosts, options)
 
@@ -93,13 +93,13 @@ def test_on_other_hosts_the_plays_have_as_many_tasks(tmp_path: Path) -> None:
     timings.save(tmp_path, key(3, "limit=n1, n2"), Run(5.0, {1: 7}))
     timings.save(tmp_path, key(3, "tags=etcd", "limit=n1"), Run(5.0, {0: 2}))
     timings.save(tmp_path, key(3, plays="ac"), Run(5.0, {0: 1}))
-    assert timings.more(tmp_path, key(1)) == {0: 9, 1: 7}  # the newest that had the play
+    assert timings.more(tmp_path, key(1)) == {0: 9, 1: 7}  # from the newest run that had each play
     assert timings.more(tmp_path, key(5)) == {0: 9, 1: 9}
     assert timings.more(tmp_path, key(8, "tags=etcd")) == {0: 2}
 
 
 @pytest.mark.parametrize("content", ["", "{", '{"version": 3}', '{"version": 2, "runs": [1]}'])
-def test_an_unreadable_file_is_no_estimate_and_is_kept(tmp_path: Path, content: str) -> None:
+def test_unreadable_file_is_ignored_and_not_overwritten(tmp_path: Path, content: str) -> None:
     (tmp_path / "timings.json").write_text(content)
     assert timings.load(tmp_path, "k") is None
     with pytest.raises(StateError, match="cannot be read"):
