@@ -36,13 +36,13 @@ def _documented_defaults() -> dict[str, object]:
 
 @pytest.fixture(scope="session")
 def defaults() -> dict[str, object]:
-    """Every option with its documented default, as Ansible hands it to the plugin."""
+    """Return every option with its documented default, as Ansible passes them to the plugin."""
     return {**_documented_defaults(), **_CONSTRUCTED}
 
 
 @pytest.fixture(scope="session")
 def build(defaults: dict[str, object]) -> Callable[..., Cluster]:
-    """Builds a cluster from the given options; folder, environment and is_local are optional."""
+    """Return a function that builds a cluster from options. `folder`, `environment` and `is_local` are optional."""
 
     def run(
         *,

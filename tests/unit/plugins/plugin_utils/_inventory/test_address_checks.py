@@ -35,14 +35,14 @@ def found(mistakes: Mistakes) -> tuple[str, ...]:
     return caught.value.mistakes
 
 
-def test_no_duplicates() -> None:
+def test_distinct_addresses_are_not_duplicates() -> None:
     mistakes = Mistakes()
     hosts = nodes("10.1.1.1-5", "n,10.1.1.6,10.2.1.6", "2001:db8::1", "0:1::2", "0.1.0.2")
     assert find_duplicates(hosts, mistakes) == set()
     assert len(mistakes) == 0
 
 
-def test_duplicates() -> None:
+def test_duplicate_addresses_are_reported() -> None:
     mistakes = Mistakes()
     hosts = nodes(
         "10.1.1.1",
@@ -62,7 +62,7 @@ def test_duplicates() -> None:
     )
 
 
-def test_overlapping_ranges_are_one_mistake() -> None:
+def test_overlapping_ranges_are_one_error() -> None:
     mistakes = Mistakes()
     assert find_duplicates(nodes("10.1.1.1-9", "10.1.1.5-20"), mistakes) == {9, 10, 11, 12, 13}
     assert found(mistakes) == (
@@ -71,7 +71,7 @@ def test_overlapping_ranges_are_one_mistake() -> None:
     )
 
 
-def test_locate() -> None:
+def test_default_zone_is_the_subnet_of_the_host() -> None:
     mistakes = Mistakes()
     hosts = nodes("10.1.1.1", "10.1.2.1", "2001:db8::1", {"ip": "10.1.1.2", "ip6": "2001:db8::2"})
     assert locate(hosts, zones({}), mistakes) == [
@@ -88,7 +88,7 @@ def test_a_dual_stack_host_is_located_by_either_address() -> None:
     assert locate([host], zones({"six": "2001:db8::/64"}), Mistakes()) == ["six"]
 
 
-def test_hosts_in_no_zone() -> None:
+def test_hosts_outside_all_zones_are_reported() -> None:
     mistakes = Mistakes()
     hosts = nodes("10.1.1.1", "10.2.1.1-3")
     assert locate(hosts, zones({"a": "10.1.0.0/16"}), mistakes) == ["a", "", "", ""]
@@ -98,7 +98,7 @@ def test_hosts_in_no_zone() -> None:
     )
 
 
-def test_zones_with_a_mistake_prove_nothing() -> None:
+def test_invalid_zones_cause_no_follow_up_errors() -> None:
     mistakes = Mistakes()
     broken = zones({"a": "10.1.0.0/16", "b": "10.2.0.0/1x"})
     assert locate(nodes("10.2.1.1"), broken, mistakes) == [""]
@@ -113,7 +113,9 @@ def test_zones_with_a_mistake_prove_nothing() -> None:
         ("2001:db8:1:2::", "subnet-router anycast", "2001:db8:1:2::/64", "2001:db8:1::/48"),
     ],
 )
-def test_edges_of_the_default_zones(word: str, which: str, network: str, wider: str) -> None:
+def test_network_and_broadcast_addresses_of_default_zones_are_rejected(
+    word: str, which: str, network: str, wider: str
+) -> None:
     mistakes = Mistakes()
     locate(nodes(word), zones({}), mistakes)
     assert found(mistakes) == (
@@ -122,7 +124,7 @@ def test_edges_of_the_default_zones(word: str, which: str, network: str, wider: 
     )
 
 
-def test_edges_of_given_zones() -> None:
+def test_broadcast_address_of_a_configured_zone_is_rejected() -> None:
     mistakes = Mistakes()
     locate(nodes("10.15.255.255", "10.1.1.0", "10.1.1.255"), zones({"a": "10.0.0.0/12"}), mistakes)
     assert found(mistakes) == (
@@ -131,13 +133,13 @@ def test_edges_of_given_zones() -> None:
     )
 
 
-def test_the_addresses_of_a_network_entry_are_no_edges() -> None:
+def test_addresses_inside_a_network_entry_are_all_accepted() -> None:
     mistakes = Mistakes()
     locate(nodes("10.1.0.0/22"), zones({}), mistakes)
     assert len(mistakes) == 0
 
 
-def test_a_range_that_goes_on_beyond_a_default_zone_proves_a_larger_subnet() -> None:
+def test_range_that_crosses_a_default_zone_implies_a_larger_subnet() -> None:
     mistakes = Mistakes()
     locate(
         nodes("10.1.1.254-10.1.3.1", "2001:db8::ffff:ffff:ffff:ffff-2001:db8:0:1::1"),
@@ -145,7 +147,7 @@ def test_a_range_that_goes_on_beyond_a_default_zone_proves_a_larger_subnet() -> 
         mistakes,
     )
     assert len(mistakes) == 0
-    # One that only begins or ends there does not, and given zones are no guess.
+    # A range that only starts or ends on the boundary implies nothing, and configured zones are always exact.
     locate(nodes("10.1.1.0-1", "10.1.1.254-255"), zones({}), mistakes)
     locate(nodes("10.1.1.255-10.1.2.0"), zones({"a": "10.1.1.0/24", "b": "10.1.2.0/24"}), mistakes)
     assert [text.split(" is the ")[0] for text in found(mistakes)] == [

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A list that could mean several things is refused, and the printed selector reads it."""
+"""Tests that an ambiguous host list is rejected, and that the selector suggested in the error works."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def test_the_printed_selector_works(tmp_path, text, hosts):
         "rack  ip          gateway\n1     192.0.2.11  192.0.2.1\n1     192.0.2.12",
     ],
 )
-def test_a_clear_list_needs_none(tmp_path, text):
+def test_unambiguous_list_needs_no_selector(tmp_path, text):
     assert read(tmp_path, text) == ["192.0.2.11", "192.0.2.12"]
 
 
@@ -63,7 +63,7 @@ def test_a_selector_is_never_ignored(tmp_path, text):
 
 
 @pytest.mark.parametrize("lines", [100, 100_000])
-def test_a_log_is_refused_briefly(tmp_path, lines):
+def test_log_file_is_rejected_with_a_short_message(tmp_path, lines):
     with pytest.raises(IpListError) as refused:
         read(tmp_path, "Dec 31 sshd[7]: Connection closed by 192.0.2.3 port 22\n" * lines)
     assert len(str(refused.value)) < 10_000
@@ -104,10 +104,10 @@ def test_all_outputs_are_named_and_none_is_suggested(tmp_path):
         ),
     ],
 )
-def test_exports(tmp_path, text, selector):
+def test_exports_with_duplicate_columns_or_repeated_headers_are_read(tmp_path, text, selector):
     assert read(tmp_path, text, selector) == ["a,192.0.2.2", "b,192.0.2.4"]
 
 
-def test_the_total_is_limited(tmp_path):
+def test_total_number_of_addresses_is_limited(tmp_path):
     with pytest.raises(IpListError, match="13,106,800 addresses"):
         read(tmp_path, "\n".join(f"10.{each}.0.0/16" for each in range(200)))

@@ -41,7 +41,7 @@ def refusal(build: Build, **options: object) -> tuple[str, ...]:
     return caught.value.mistakes
 
 
-def test_the_inventory_that_was_typed_by_hand(build: Build) -> None:
+def test_reference_inventory_of_eight_hosts_is_reproduced(build: Build) -> None:
     cluster = build(**ACCEPTANCE)
     hosts = [
         "node10-2",
@@ -73,7 +73,7 @@ def test_the_inventory_that_was_typed_by_hand(build: Build) -> None:
     assert cluster.variables == {}
 
 
-def test_the_first_four_of_the_eight_are_not_settled(build: Build) -> None:
+def test_etcd_pin_is_suggested_if_more_nodes_could_move_members(build: Build) -> None:
     cluster = build(**{**ACCEPTANCE, "nodes": EIGHT[:4]})
     assert cluster.groups["etcd"] == ["node10-2", "node20-2", "master20-3"]
     pin = "etcd: [10.10.1.2, 10.20.1.2, 10.20.1.3]"
@@ -83,7 +83,7 @@ def test_the_first_four_of_the_eight_are_not_settled(build: Build) -> None:
     assert pinned.variables == {}
 
 
-def test_only_nodes(build: Build) -> None:
+def test_single_node_without_other_options_gets_all_roles(build: Build) -> None:
     cluster = build(nodes="10.1.1.1")
     assert names(cluster) == ["node-10-1-1-1"]
     assert cluster.groups == {
@@ -111,13 +111,13 @@ def test_the_access_address_is_where_ansible_connects(build: Build) -> None:
     assert (second["ansible_host"], second["access_ip"]) == ("h2.example.com", "192.168.1.2")
 
 
-def test_variables_of_an_entry(build: Build) -> None:
+def test_entry_vars_become_host_variables(build: Build) -> None:
     given = {"ansible_port": 2222, "x": "{{ y }}"}
     (host,) = build(nodes=[{"ip": "10.1.1.1", "vars": given}]).hosts
     assert host.given == given
 
 
-def test_ipv6_only(build: Build) -> None:
+def test_ipv6_only_nodes_set_ip6_and_disable_ipv4(build: Build) -> None:
     cluster = build(nodes=["2001:db8::1", "2001:db8::2,2001:db8:1::2"])
     assert [host.variables for host in cluster.hosts] == [
         {
@@ -136,7 +136,7 @@ def test_ipv6_only(build: Build) -> None:
     assert cluster.variables == {"ipv4_stack": False, "ipv6_stack": True}
 
 
-def test_dual_stack(build: Build) -> None:
+def test_ipv6_stack_is_enabled_only_if_all_hosts_have_ip6(build: Build) -> None:
     dual = {"ip": "10.1.1.1", "ip6": "2001:db8::1"}
     cluster = build(nodes=[dual])
     assert cluster.hosts[0].variables == {
@@ -151,7 +151,7 @@ def test_dual_stack(build: Build) -> None:
     assert build(nodes=[dual, "10.1.1.2"]).variables == {}
 
 
-def test_a_family_in_common(build: Build) -> None:
+def test_all_hosts_must_share_an_address_family(build: Build) -> None:
     dual = {"ip": "10.1.1.2", "ip6": "2001:db8::2"}
     assert refusal(build, nodes=["10.1.1.1", dual, "2001:db8::1"]) == (
         "nodes, item 3: 2001:db8::1 is an IPv6-only host, but 10.1.1.1 (nodes,"
@@ -162,7 +162,7 @@ def test_a_family_in_common(build: Build) -> None:
     assert build(nodes=["10.1.1.1", dual, "2001:db8::1"], exclude=["2001:db8::1"]).hosts
 
 
-def test_a_long_name_is_a_mistake_with_its_place(build: Build) -> None:
+def test_overlong_name_is_reported_with_its_position(build: Build) -> None:
     name = "x" * 64
     wrong = "has 64 characters, but the limit for a node name is 63; shorten it"
     assert refusal(build, nodes=["10.1.1.1", f"{name},10.1.1.2"]) == (
@@ -175,7 +175,7 @@ def test_a_long_name_is_a_mistake_with_its_place(build: Build) -> None:
 
 
 @pytest.mark.parametrize("option", ["exclude", "control_plane", "etcd", "workers"])
-def test_a_comma_between_two_hosts(build: Build, option: str) -> None:
+def test_comma_between_two_hosts_is_rejected(build: Build, option: str) -> None:
     assert refusal(build, nodes="10.1.1.1-3", **{option: "10.1.1.1,10.1.1.2"}) == (
         f"{option}, word 1: '10.1.1.1,10.1.1.2': a comma joins the fields of one host; use a"
         " space between two hosts",
@@ -202,7 +202,7 @@ def test_a_comma_between_two_hosts(build: Build, option: str) -> None:
             {"etcd": 1, "dedicated_control_plane_from": 4},
             "control_plane: [10.1.1.1]\netcd: [10.1.1.1]\nworkers: exclude_control_plane",
         ),
-        # Only etcd can change: as with the stacked layout.
+        # Only etcd can change, so the pin is the same as for the stacked layout.
         (
             {"control_plane": ["10.1.1.1"], "workers": "all"},
             "etcd: [10.1.1.1, 10.1.1.2, 10.1.1.3]",
@@ -216,7 +216,7 @@ def test_a_comma_between_two_hosts(build: Build, option: str) -> None:
         ({"layout": "stacked"}, None),
     ],
 )
-def test_the_pin_of_a_layout_that_will_change(
+def test_pin_lists_the_roles_that_growth_would_change(
     build: Build, options: dict[str, object], pin: str | None
 ) -> None:
     cluster = build(**{"nodes": "10.1.1.1-4", "layout": "auto", **options})
@@ -230,7 +230,7 @@ def test_exclude_by_address_range_and_name(build: Build) -> None:
     assert names(cluster) == ["n2", "n6"]
 
 
-def test_hosts_named_by_the_name_that_their_role_gives_them(build: Build) -> None:
+def test_hosts_can_be_referenced_by_their_role_based_names(build: Build) -> None:
     cluster = build(
         nodes="10.1.1.1-5",
         naming="{role}{octet4}",
@@ -244,7 +244,7 @@ def test_hosts_named_by_the_name_that_their_role_gives_them(build: Build) -> Non
     assert cluster.groups["kube_node"] == ["node1", "node2"]
 
 
-def test_auto_names_the_dedicated_etcd_hosts(build: Build) -> None:
+def test_auto_layout_names_the_dedicated_etcd_hosts(build: Build) -> None:
     cluster = build(nodes="10.1.1.1-60", layout="auto", control_plane=2, naming="{role}{index}")
     assert names(cluster)[:6] == ["etcd1", "etcd2", "etcd3", "cp4", "cp5", "node6"]
     assert cluster.groups["etcd"] == ["etcd1", "etcd2", "etcd3"]
@@ -252,13 +252,13 @@ def test_auto_names_the_dedicated_etcd_hosts(build: Build) -> None:
     assert cluster.groups["kube_node"][:3] == ["cp4", "cp5", "node6"]
 
 
-def test_auto_at_200(build: Build) -> None:
+def test_auto_layout_dedicates_the_control_plane_from_200_hosts(build: Build) -> None:
     cluster = build(nodes="10.1.1.1-200", layout="auto", control_plane=2)
     assert len(cluster.groups["kube_node"]) == 195
     assert build(nodes="10.1.1.1-199", layout="auto").groups["kube_node"][0] == "node-10-1-1-4"
 
 
-def test_zones_place_etcd(build: Build) -> None:
+def test_etcd_is_placed_in_the_zone_of_the_control_plane(build: Build) -> None:
     cluster = build(
         nodes="10.1.1.1-3 10.1.2.1-3 10.1.3.1-3",
         zones={"a": ["10.1.1.0/24", "10.1.2.0/24"], "b": "10.1.3.0/24"},
@@ -269,7 +269,7 @@ def test_zones_place_etcd(build: Build) -> None:
     assert cluster.hosts[3].variables["k8n_zone"] == "a"
 
 
-def test_local_connection(build: Build) -> None:
+def test_local_connection_is_used_for_the_control_node_only_if_enabled(build: Build) -> None:
     def is_local(address: str) -> bool:
         return address == "10.1.1.2"
 
@@ -283,7 +283,7 @@ def test_local_connection(build: Build) -> None:
     assert all("ansible_connection" not in host.variables for host in never.hosts)
 
 
-def test_one_machine_is_one_host(build: Build) -> None:
+def test_two_addresses_of_the_control_node_are_rejected(build: Build) -> None:
     assert refusal(
         build,
         nodes=["10.1.1.1-2", "10.2.1.1"],
@@ -295,7 +295,7 @@ def test_one_machine_is_one_host(build: Build) -> None:
     )
 
 
-def test_nodes_file_and_environment(build: Build, tmp_path: Path) -> None:
+def test_nodes_and_nodes_file_override_the_environment(build: Build, tmp_path: Path) -> None:
     (tmp_path / "nodes.txt").write_text("10.1.1.1\n10.1.1.2 # second\n", encoding="utf-8")
     from_file = build(nodes_file="nodes.txt", folder=tmp_path, environment="10.9.9.9")
     assert from_file == build(environment="10.1.1.1, 10.1.1.2")
@@ -303,33 +303,33 @@ def test_nodes_file_and_environment(build: Build, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("options", [{}, {"nodes": []}, {"nodes": ""}, {"nodes": None}])
-def test_no_nodes(build: Build, options: dict[str, object]) -> None:
+def test_empty_node_list_is_rejected(build: Build, options: dict[str, object]) -> None:
     assert refusal(build, **options) == (
         "nodes: no nodes are given; set nodes to a list of addresses, or nodes_file to"
         " the path of such a list, or set the environment variable K8N_NODES",
     )
 
 
-def test_mistakes_in_the_environment_name_it(build: Build) -> None:
+def test_errors_in_k8n_nodes_name_the_environment_variable(build: Build) -> None:
     expected = ("K8N_NODES, word 2: '10.1.1' is not an IP address (Expected 4 octets in '10.1.1')",)
     assert refusal(build, environment="10.1.1.1 10.1.1") == expected
     assert refusal(build, environment="10.1.1.1 10.1.1", nodes=None) == expected
 
 
-def test_all_excluded(build: Build) -> None:
+def test_excluding_all_nodes_is_rejected(build: Build) -> None:
     assert refusal(build, nodes="10.1.1.1-4", exclude="10.0.0.0/8") == (
         "exclude: all 4 nodes are excluded; keep at least one",
     )
 
 
-def test_ipv6_without_octets(build: Build) -> None:
+def test_octet_placeholder_is_rejected_for_ipv6(build: Build) -> None:
     assert refusal(build, nodes="2001:db8::1-2001:db8::3", naming="n{octet4}") == (
         "nodes, word 1: 2001:db8::1 is IPv6, so the naming pattern cannot use its octets; use {ip} in the pattern "
         "or give the host a name (2 more like it in this entry)",
     )
 
 
-def test_every_kind_of_mistake_at_once(build: Build, tmp_path: Path) -> None:
+def test_all_kinds_of_error_are_reported_together(build: Build, tmp_path: Path) -> None:
     (tmp_path / "nodes.txt").write_text(
         "10.1.1.1 10.1.1.300\n10.1.1.9-2\n10.1.1.255\n10.1.1.1\nNode1,10.1.1.5\n"
         "n,10.1.1.6 n,10.1.1.7\n",
@@ -377,7 +377,7 @@ def test_every_kind_of_mistake_at_once(build: Build, tmp_path: Path) -> None:
     )
 
 
-def test_counts_are_not_judged_by_an_incomplete_list(build: Build) -> None:
+def test_counts_are_not_checked_if_the_node_list_has_errors(build: Build) -> None:
     assert refusal(build, nodes="10.1.1.1 10.1.1.2 10.1.1", etcd=3, control_plane=3) == (
         "nodes, word 3: '10.1.1' is not an IP address (Expected 4 octets in '10.1.1')",
     )
@@ -390,7 +390,7 @@ def test_an_even_etcd_may_be_allowed(build: Build) -> None:
     assert len(refusal(build, nodes="10.1.1.1-4", etcd=["10.1.1.1", "10.1.1.2"])) == 1
 
 
-def test_duplicate_names_by_a_pattern(build: Build) -> None:
+def test_pattern_that_produces_duplicate_names_is_rejected(build: Build) -> None:
     assert refusal(build, nodes="10.1.1.5 10.2.1.5", naming="n{octet4}") == (
         "nodes, word 2: 10.2.1.5 gets the name 'n5', which 10.1.1.5 (nodes, word 1) already uses; name"
         " one of them explicitly, or add {ip} or more octets to the naming pattern",
@@ -398,7 +398,7 @@ def test_duplicate_names_by_a_pattern(build: Build) -> None:
 
 
 @pytest.mark.parametrize("total", [2, 3, 49, 50, 199, 200, 250])
-def test_the_sizes_of_inventory_builder(build: Build, total: int) -> None:
+def test_groups_match_kubesprays_inventory_builder_at_each_size(build: Build, total: int) -> None:
     cluster = build(
         nodes=[f"10.1.{number // 200}.{number % 200 + 1}" for number in range(total)],
         control_plane=2,
@@ -420,6 +420,6 @@ def test_the_sizes_of_inventory_builder(build: Build, total: int) -> None:
     }
 
 
-def test_a_mistaken_permission_allows_nothing(build: Build) -> None:
+def test_invalid_allow_even_etcd_does_not_allow_an_even_count(build: Build) -> None:
     found = refusal(build, nodes="10.1.1.1-4", etcd=2, allow_even_etcd="yes")
     assert [mistake.partition(":")[0] for mistake in found] == ["allow_even_etcd", "etcd"]

@@ -15,13 +15,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes im
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.model import Cluster
 
 Build = Callable[..., Cluster]
-# As in a cluster that was measured: the members were .1.11, .1.12 and .2.11 until an address was added.
+# From a real cluster, whose etcd members were .1.11, .1.12 and .2.11 until an address was added.
 FIRST = ["10.0.1.11", "10.0.1.12", "10.0.2.11"]
 GROWN = [*FIRST, "10.0.1.13", "10.0.0.5"]
 
 
 def record(folder: Path, cluster: Cluster) -> None:
-    """Write what a deploy of this inventory has made."""
+    """Write the state file that deploying this inventory would produce."""
     addresses = {host.name: str(host.variables["ip"]) for host in cluster.hosts}
     path = folder / deployed.FILE
     path.parent.mkdir(exist_ok=True)
@@ -40,7 +40,7 @@ def roles(cluster: Cluster) -> list[list[str]]:
 
 @pytest.mark.parametrize("nodes", [GROWN, sorted(GROWN), GROWN[::-1]], ids=["end", "sort", "turn"])
 @pytest.mark.parametrize("layout", ["stacked", "auto"])
-def test_a_list_that_grows_or_is_sorted_moves_nothing(
+def test_growing_or_reordering_the_list_keeps_the_deployed_roles(
     build: Build, tmp_path: Path, nodes: list[str], layout: str
 ) -> None:
     options = {"layout": layout, "control_plane": 2, "dedicated_etcd_from": 5}
@@ -56,13 +56,13 @@ def test_a_list_that_grows_or_is_sorted_moves_nothing(
     assert "k8n_etcd_pin" not in grown.variables
 
 
-def test_the_third_host_of_a_list_makes_no_etcd_members(build: Build, tmp_path: Path) -> None:
+def test_growing_to_three_hosts_adds_no_etcd_members(build: Build, tmp_path: Path) -> None:
     record(tmp_path, build(nodes=FIRST[:1]))
 
     assert build(nodes=FIRST, folder=tmp_path).groups["etcd"] == ["node-10-0-1-11"]
 
 
-def test_who_names_hosts_has_said_so(build: Build, tmp_path: Path) -> None:
+def test_explicit_host_lists_override_the_deployed_roles(build: Build, tmp_path: Path) -> None:
     record(tmp_path, build(nodes=FIRST))
 
     cluster = build(
@@ -78,7 +78,7 @@ def test_who_names_hosts_has_said_so(build: Build, tmp_path: Path) -> None:
     ]
 
 
-def test_another_count_does_not_say_which(build: Build, tmp_path: Path) -> None:
+def test_changing_a_count_requires_an_explicit_host_list(build: Build, tmp_path: Path) -> None:
     record(tmp_path, build(nodes=FIRST, control_plane=1))
 
     assert refusal(build, nodes=GROWN, folder=tmp_path, control_plane=3, etcd=5) == (
@@ -89,7 +89,7 @@ def test_another_count_does_not_say_which(build: Build, tmp_path: Path) -> None:
     )
 
 
-def test_a_member_that_leaves_the_list(build: Build, tmp_path: Path) -> None:
+def test_removing_a_deployed_etcd_member_is_rejected(build: Build, tmp_path: Path) -> None:
     record(tmp_path, build(nodes=FIRST))
 
     assert refusal(build, nodes=GROWN, exclude="10.0.1.12", folder=tmp_path) == (
@@ -100,7 +100,7 @@ def test_a_member_that_leaves_the_list(build: Build, tmp_path: Path) -> None:
     )
 
 
-def test_a_control_plane_host_that_leaves_the_list(build: Build, tmp_path: Path) -> None:
+def test_removing_a_deployed_control_plane_host_is_rejected(build: Build, tmp_path: Path) -> None:
     record(tmp_path, build(nodes=FIRST, control_plane=["10.0.1.11", "10.0.2.11"], etcd=1))
 
     assert refusal(build, nodes=FIRST[:2], folder=tmp_path) == (
@@ -110,7 +110,7 @@ def test_a_control_plane_host_that_leaves_the_list(build: Build, tmp_path: Path)
     )
 
 
-def test_a_deployed_host_keeps_its_name(build: Build, tmp_path: Path) -> None:
+def test_renaming_a_deployed_host_is_rejected(build: Build, tmp_path: Path) -> None:
     record(tmp_path, build(nodes=FIRST, naming="k{octet3}-{octet4}"))
 
     mistakes = refusal(build, nodes=GROWN, folder=tmp_path)
@@ -125,7 +125,7 @@ def test_a_deployed_host_keeps_its_name(build: Build, tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     "workers", ["all", "exclude_control_plane", "exclude_etcd", "exclude_both"]
 )
-def test_who_works_stays(build: Build, tmp_path: Path, workers: str) -> None:
+def test_deployed_workers_setting_is_kept(build: Build, tmp_path: Path, workers: str) -> None:
     first = build(nodes=GROWN, workers=workers, layout="auto")
     record(tmp_path, first)
 
@@ -134,7 +134,7 @@ def test_who_works_stays(build: Build, tmp_path: Path, workers: str) -> None:
     assert again.groups["kube_node"] == first.groups["kube_node"]
 
 
-def test_workers_that_are_listed_are_no_choice(build: Build, tmp_path: Path) -> None:
+def test_explicit_worker_list_can_change_after_deployment(build: Build, tmp_path: Path) -> None:
     record(tmp_path, build(nodes=GROWN, workers=["10.0.0.5"]))
 
     assert build(nodes=GROWN, folder=tmp_path, workers="10.0.0.5 10.0.1.13").groups[
@@ -175,7 +175,7 @@ def test_workers_that_are_listed_are_no_choice(build: Build, tmp_path: Path) -> 
         ),
     ],
 )
-def test_a_damaged_record_moves_nothing(build: Build, tmp_path: Path, text: str, why: str) -> None:
+def test_corrupt_state_file_is_rejected(build: Build, tmp_path: Path, text: str, why: str) -> None:
     path = tmp_path / deployed.FILE
     path.parent.mkdir()
     path.write_text(text, encoding="utf-8")
@@ -188,14 +188,14 @@ def test_a_damaged_record_moves_nothing(build: Build, tmp_path: Path, text: str,
     )
 
 
-def test_a_newer_record_needs_a_newer_collection(build: Build, tmp_path: Path) -> None:
+def test_newer_state_file_needs_a_newer_collection(build: Build, tmp_path: Path) -> None:
     (tmp_path / ".k8n").mkdir()
     (tmp_path / deployed.FILE).write_text('{"version": 2}')
     (mistake,) = refusal(build, nodes=FIRST, folder=tmp_path)
     assert "Install the release of k8n.cluster that wrote it" in mistake
 
 
-def test_a_pipe_is_no_record(build: Build, tmp_path: Path) -> None:
+def test_fifo_as_state_file_is_rejected(build: Build, tmp_path: Path) -> None:
     (tmp_path / ".k8n").mkdir()
     os.mkfifo(tmp_path / deployed.FILE)
 
@@ -204,9 +204,7 @@ def test_a_pipe_is_no_record(build: Build, tmp_path: Path) -> None:
     assert "it is a device or a pipe, not a regular file" in mistake
 
 
-def test_a_worker_keeps_its_name_and_a_member_its_name_in_etcd(
-    build: Build, tmp_path: Path
-) -> None:
+def test_worker_names_and_etcd_member_names_are_preserved(build: Build, tmp_path: Path) -> None:
     cluster = build(nodes=GROWN)
     addresses = {host.name: str(host.variables["ip"]) for host in cluster.hosts}
     made = deployed.of_groups(cluster.groups, addresses)
@@ -222,7 +220,7 @@ def test_a_worker_keeps_its_name_and_a_member_its_name_in_etcd(
     assert {name: told.get(name) for name in members} == dict(
         zip(members, (None, "etcd3", "etcd4"), strict=True)
     )
-    # Kubespray would call the fourth etcd4, as the third is called; and where it joins, it calls the second etcd2.
+    # Kubespray would name the fourth member etcd4, which the third already uses, and the second etcd2 during a join.
     named = [f"10.0.{name[10:].replace('-', '.')}" for name in members]
     more = build(nodes=GROWN, folder=tmp_path, etcd=[*named, "10.0.0.5"], allow_even_etcd=True)
     told = {host.name: host.variables.get("etcd_member_name") for host in more.hosts}
@@ -231,7 +229,7 @@ def test_a_worker_keeps_its_name_and_a_member_its_name_in_etcd(
         build(nodes=[*GROWN[:-1], "other,10.0.0.5"], folder=tmp_path)
 
 
-def test_who_leaves_is_known_until_the_cluster_has_lost_it() -> None:
+def test_removed_host_is_tracked_while_it_is_still_in_the_cluster() -> None:
     one, two, three = (deployed.Member(name, f"10.0.0.{name[1]}") for name in ("n1", "n2", "n3"))
     before = deployed.Deployed((one,), (one,), "all", (one, two, three))
     assert deployed.leaving(before, ["n1"], ["n1", "n3"]) == (three,)
@@ -242,7 +240,9 @@ def test_who_leaves_is_known_until_the_cluster_has_lost_it() -> None:
     ("kubernetes", "installed", "kubespray"),
     [("1.34.3", False, "2.30.0"), ("1.34.3", True, "2.31.0"), ("1.35.4", False, "2.31.0")],
 )
-def test_the_kubespray_that_made_it(kubernetes: str, installed: bool, kubespray: str) -> None:
+def test_recorded_kubespray_version_changes_only_on_install_or_upgrade(
+    kubernetes: str, installed: bool, kubespray: str
+) -> None:
     before = deployed.Deployed(
         (), (), None, versions={"kubernetes": "1.34.3", "kubespray": "2.30.0"}
     )
@@ -251,7 +251,7 @@ def test_the_kubespray_that_made_it(kubernetes: str, installed: bool, kubespray:
     assert deployed.versions("", "2.31.0", None, False) == {"kubespray": "2.31.0"}
 
 
-def test_settings_are_by_kubesprays_variables() -> None:
+def test_settings_are_keyed_by_kubespray_variable_names() -> None:
     assert deployed.settings("c", None, "crio", ["10.0.0.0/18", "fd00::/108"], ["fd01::/64"]) == {
         "cluster_name": "c",
         "container_manager": "crio",

@@ -50,11 +50,11 @@ def entry(
         ("-node1", Entry("-node1", None, None)),
     ],
 )
-def test_parse_entry(word: str, expected: Entry) -> None:
+def test_valid_entries_are_parsed(word: str, expected: Entry) -> None:
     assert parse_entry(word) == expected
 
 
-def test_a_network_keeps_its_edges() -> None:
+def test_network_entry_spans_its_first_to_last_address() -> None:
     network = ip_network("10.1.1.0/29")
     assert parse_entry("10.1.1.0/29") == Entry(
         None, ip_address("10.1.1.0"), ip_address("10.1.1.7"), network=network
@@ -146,7 +146,7 @@ FORMS = (
         ),
     ],
 )
-def test_parse_entry_refuses(word: str, message: str) -> None:
+def test_invalid_entries_are_rejected(word: str, message: str) -> None:
     with pytest.raises(EntryError) as caught:
         parse_entry(word)
     assert str(caught.value) == message
@@ -184,15 +184,15 @@ def test_parse_entry_refuses(word: str, message: str) -> None:
         ("10.1.1.1;", f"'10.1.1.1;' is not a valid host entry; expected one of: {FORMS}"),
     ],
 )
-def test_explain_bare_name(word: str, message: str) -> None:
+def test_entry_without_an_address_gets_a_specific_hint(word: str, message: str) -> None:
     assert parse_entry(word) == Entry(word, None, None)
     assert explain_bare_name(word) == message
 
 
-def test_parse_address_of_a_name() -> None:
+def test_parse_address_rejects_a_name() -> None:
     with pytest.raises(EntryError, match=r"^'node1' is not an IP address$"):
         parse_address("node1")
 
 
-def test_parse_network() -> None:
+def test_parse_network_accepts_ipv6() -> None:
     assert parse_network("2001:db8::/64") == ip_network("2001:db8::/64")

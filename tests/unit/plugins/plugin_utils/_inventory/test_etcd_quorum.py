@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The formulas of a quorum against every way to lose members or to split their network."""
+"""Tests that check the quorum formulas against every possible member loss and network partition."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ ZONES = {f"n{number}": f"z{number % 3}" for number in range(1, 10)}
 
 
 def problem_of(quorum: Quorum, best: Quorum | None = None, pin: str | None = None) -> Problem:
-    """The one problem of these members."""
+    """Run the quorum check and return its only problem."""
     cure = _quorum_check.placed("etcd", best.members, None) if best else None
     [found] = _quorum_check.check(quorum, best, cure, False, [], pin, True)
     assert isinstance(found, dict)
@@ -30,7 +30,7 @@ def problem_of(quorum: Quorum, best: Quorum | None = None, pin: str | None = Non
 
 
 def partitions(members: list[int]) -> Iterator[list[list[int]]]:
-    """Every way to split members into sides that do not reach each other."""
+    """Yield every way to partition the members into sides that cannot reach each other."""
     if not members:
         yield []
         return
@@ -42,12 +42,12 @@ def partitions(members: list[int]) -> Iterator[list[list[int]]]:
 
 
 def elects(side: list[int] | tuple[int, ...], members: int) -> bool:
-    """Raft's rule: more than half of all members, present or not, must vote for a leader."""
+    """Return whether `side` can elect a leader: Raft needs more than half of all members, reachable or not."""
     return 2 * len(side) > members
 
 
 @pytest.mark.parametrize("members", range(1, 10))
-def test_every_partition(members: int) -> None:
+def test_formulas_hold_for_every_network_partition(members: int) -> None:
     everyone = list(range(members))
     halves = 0
     for sides in partitions(everyone):
@@ -60,7 +60,7 @@ def test_every_partition(members: int) -> None:
 
 
 @pytest.mark.parametrize("members", range(1, 10))
-def test_every_loss(members: int) -> None:
+def test_formulas_hold_for_every_loss_of_members(members: int) -> None:
     names = [f"n{number}" for number in range(members)]
     for count in range(1, members + 1):
         for away in combinations(range(members), count):
@@ -78,12 +78,12 @@ def test_every_loss(members: int) -> None:
 
 
 @pytest.mark.parametrize("members", [2, 4, 6, 8])
-def test_an_even_number_survives_what_one_less_survives(members: int) -> None:
+def test_even_count_tolerates_no_more_failures_than_one_member_fewer(members: int) -> None:
     assert _quorum.losses(members) == _quorum.losses(members - 1)
     assert _quorum.majority(members) == _quorum.majority(members - 1) + 1
 
 
-def test_an_even_number_is_explained_in_numbers() -> None:
+def test_explanation_of_an_even_count_gives_the_figures() -> None:
     assert _quorum.explain_even(4) == (
         "4 etcd members are an even number: quorum is 3, so they survive the loss of 1; 3 with a quorum of 2 "
         "survive the loss of 1 just as well. The extra member adds a copy of the data but no fault tolerance. Each "
@@ -92,7 +92,7 @@ def test_an_even_number_is_explained_in_numbers() -> None:
     )
 
 
-def test_zones_and_pairs() -> None:
+def test_outcome_is_computed_for_each_zone_and_member_pair() -> None:
     quorum = Quorum(("n1", "n4", "n2"), ZONES)
     assert quorum.zones == {
         "z1": _quorum.Outcome(("n1", "n4"), _quorum.LOSES, _quorum.CUT_OFF),
@@ -101,7 +101,7 @@ def test_zones_and_pairs() -> None:
     assert [pair.members for pair in quorum.pairs] == [("n1", "n4"), ("n1", "n2"), ("n4", "n2")]
 
 
-def test_the_best_placement_survives_any_zone_and_keeps_what_it_can() -> None:
+def test_proposed_placement_survives_any_zone_loss_with_few_moves() -> None:
     quorum = Quorum(("n1", "n4", "n2"), ZONES)
     best = _quorum.propose(quorum, ZONES, ["n1"])
     assert best is not None
@@ -111,14 +111,14 @@ def test_the_best_placement_survives_any_zone_and_keeps_what_it_can() -> None:
     assert _quorum.propose(best, ZONES, ["n1"]) is None
 
 
-def test_one_zone_alone_cannot_do_better() -> None:
+def test_no_placement_is_proposed_within_a_single_zone() -> None:
     zones = dict.fromkeys(("a", "b", "c"), "z")
     quorum = Quorum(("a", "b", "c"), zones)
     assert _quorum.propose(quorum, zones, ["a"]) is None
     assert _quorum_check.check(quorum, None, None, False, []) == []
 
 
-def test_an_even_number_blocks_unless_it_is_explained() -> None:
+def test_even_count_blocks_unless_allowed() -> None:
     zones = dict.fromkeys(("a", "b"), "z")
     quorum = Quorum(("a", "b"), zones)
     best = _quorum.propose(quorum, zones, ["a"])
@@ -150,13 +150,13 @@ def test_an_even_number_blocks_unless_it_is_explained() -> None:
         ),
     ],
 )
-def test_members_are_placed_by_what_the_inventory_is(
+def test_placement_fix_depends_on_the_inventory_type(
     members: list[str], group: str | None, said: str
 ) -> None:
     assert _quorum_check.placed("etcd", members, group) == said
 
 
-def test_a_zone_whose_loss_stops_etcd_is_a_warning_where_that_could_be_avoided() -> None:
+def test_avoidable_quorum_loss_with_one_zone_warns() -> None:
     quorum = Quorum(("n1", "n4", "n7"), ZONES)
     best = _quorum.propose(quorum, ZONES, ["n1"])
     assert best is not None
@@ -177,7 +177,7 @@ def test_a_zone_whose_loss_stops_etcd_is_a_warning_where_that_could_be_avoided()
     )
 
 
-def test_two_members_are_not_helped_by_other_zones() -> None:
+def test_fix_for_two_members_does_not_suggest_redefining_zones() -> None:
     zones = {"a": "z1", "b": "z2", "c": "z3"}
     quorum = Quorum(("a", "b"), zones)
     found = _quorum_check.check(quorum, _quorum.propose(quorum, zones, ["a"]), "Do it", True, [])
@@ -186,26 +186,26 @@ def test_two_members_are_not_helped_by_other_zones() -> None:
     ]
 
 
-def test_where_a_zone_is_not_known_nobody_knows_what_its_loss_does() -> None:
+def test_zone_loss_is_unknown_if_a_members_zone_is_unknown() -> None:
     zones = {"a": "z1", "b": _quorum.UNKNOWN, "c": _quorum.UNKNOWN}
     assert _quorum_check.check(Quorum(("a", "b", "c"), zones), None, None, False, []) == [
         Unknown("zone_loss", "The zone of b, c is not known.")
     ]
 
 
-def test_hosts_of_no_known_zone_do_not_fail_together() -> None:
+def test_hosts_with_unknown_zones_are_not_one_failure_domain() -> None:
     zones = {"a": "z1", "b": _quorum.UNKNOWN, "c": _quorum.UNKNOWN}
     quorum = Quorum(("a", "b", "c"), zones)
     assert (quorum.fatal_zones, quorum.doubtful) == ({}, False)
     assert _quorum_check.summary(quorum, None) == (
         "etcd: 3 members, majority 2, survives the loss of 1."
     )
-    # Of one that is known nobody has to guess.
+    # A known zone is still evaluated, even if another member's zone is unknown.
     known = Quorum(("a", "b", "c"), {**zones, "c": "z1"})
     assert list(known.fatal_zones) == ["z1"]
 
 
-def test_members_that_a_node_added_later_could_move() -> None:
+def test_unpinned_members_warn() -> None:
     quorum = Quorum(("a",), {"a": "z"})
     assert problem_of(quorum, pin="etcd: [a]\ncontrol_plane: [a]") == warn(
         "etcd_not_pinned",

@@ -77,7 +77,7 @@ def read(build, tmp_path, monkeypatch):
         (f"{A} db1.dc-1.example.com", [f"db1.dc-1.example.com,{A}"]),
     ],
 )
-def test_formats(build, read, text, plain):
+def test_each_format_gives_the_same_inventory_as_a_plain_list(build, read, text, plain):
     expected = build(nodes=plain)
     for end, encoding in (("\n", "utf-8-sig"), ("\r\n", "utf-16"), ("\r", "cp1252")):
         assert read(text.replace("\n", end), encoding) == expected
@@ -124,7 +124,7 @@ def test_no_host_is_guessed_or_dropped(read, text, error):
 
 
 @pytest.mark.parametrize("text", [f"{A}\t{C}\n{B}\t{D}", f"one,{A}, {C}\ntwo,{B}, {D}"])
-def test_a_plain_list_that_looks_like_columns(read, text):
+def test_plain_list_that_looks_like_columns_is_flagged(read, text):
     cluster = read(text)
     assert len(cluster.hosts) == 4
     assert re.match("list, line 1: .*address columns.*ip,access_ip", *cluster.warnings)
@@ -132,7 +132,7 @@ def test_a_plain_list_that_looks_like_columns(read, text):
         nodes.entries("./list")
 
 
-def test_ignored_columns_that_look_significant(read):
+def test_ignored_columns_that_look_significant_warn(read):
     assert read(f"Rechner,ip,Role\none,{A},worker").warnings == (
         "list, line 1: the column 'Role' is ignored; set control_plane, etcd and workers in the inventory instead",
         "list, line 1: the column 'Rechner' is ignored; if it holds the hostnames, rename it to name",
@@ -143,12 +143,12 @@ def test_ignored_columns_that_look_significant(read):
 
 
 @pytest.mark.parametrize("text", [json.dumps([A, B]), f"declare -a IPS=({A} {B})"])
-def test_literals_in_variables(build, text):
+def test_json_and_bash_array_literals_work_in_variables(build, text):
     assert nodes.entries(text) == [A, B]
     assert build(environment=text) == build(nodes=[A, B])
 
 
-def test_a_file_or_a_hostname(read, monkeypatch):
+def test_bare_word_is_a_file_only_if_it_does_not_resolve(read, monkeypatch):
     """DNS is mocked."""
     read(A)
     monkeypatch.setattr(names, "look_up", lambda _name: [B])
@@ -161,7 +161,7 @@ def test_a_file_or_a_hostname(read, monkeypatch):
 
 
 def released_words(text):
-    """How release 0.1.0 splits a file."""
+    """Split a nodes file into words as release 0.1.0 does."""
     lines = (line.partition("#")[0] for line in text.split("\n"))
     return [word for line in lines for word in re.split(r",?\s+|,$", line) if word]
 

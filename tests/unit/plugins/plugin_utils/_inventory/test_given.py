@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Variables for many hosts at a time, and the host that they are reached through."""
+"""Tests for the inventory options vars (variables for many hosts at once) and bastion."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def mistakes(build: Build, **options: object) -> tuple[str, ...]:
     return raised.value.mistakes
 
 
-def test_a_range_a_network_a_list_a_name(build: Build) -> None:
+def test_vars_apply_to_a_range_network_list_or_name(build: Build) -> None:
     cluster = build(
         nodes=NODES,
         vars={
@@ -49,8 +49,8 @@ def test_a_range_a_network_a_list_a_name(build: Build) -> None:
     assert cluster.given == {}
 
 
-def test_a_zone(build: Build) -> None:
-    # Its name says more than an address: it may look like one.
+def test_vars_apply_to_a_zone(build: Build) -> None:
+    # A zone name is matched first, even if it looks like an address.
     zones = {"rack1": ["10.1.1.0/24"], "10.9": ["10.1.2.0/24"]}
     cluster = build(nodes=NODES, zones=zones, vars={"10.9": {"b": 2}})
     assert set(given(cluster)) == {"node-10-1-2-2", "node-10-1-2-3", "db"}
@@ -59,7 +59,7 @@ def test_a_zone(build: Build) -> None:
     }
 
 
-def test_what_comes_later_wins_and_the_hosts_own_over_all(build: Build) -> None:
+def test_later_vars_win_and_a_hosts_own_vars_win_over_all(build: Build) -> None:
     cluster = build(
         nodes=NODES,
         vars={"10.1.0.0/16": {"a": 1, "b": 1}, "10.1.1.2": {"a": 2}, "db 10.1.1.3": {"a": 3}},
@@ -70,18 +70,18 @@ def test_what_comes_later_wins_and_the_hosts_own_over_all(build: Build) -> None:
     assert found["db"] == {"a": "own", "b": 1}
 
 
-def test_all_is_the_group(build: Build) -> None:
+def test_vars_for_all_become_group_variables(build: Build) -> None:
     cluster = build(nodes=NODES, vars={"all": {"ansible_user": "admin", "l": [1]}})
     assert cluster.given == {"ansible_user": "admin", "l": [1]}
     assert given(cluster) == {"db": {"a": "own"}}
 
 
-def test_who_is_left_out_gets_none_and_moves_nobody(build: Build) -> None:
+def test_excluded_host_in_a_range_gets_no_vars(build: Build) -> None:
     cluster = build(nodes=NODES, exclude="10.1.1.2", vars={"10.1.1.2-3": {"a": 1}})
     assert given(cluster) == {"node-10-1-1-3": {"a": 1}, "db": {"a": "own"}}
 
 
-def test_every_mistake(build: Build) -> None:
+def test_all_errors_in_vars_are_reported_together(build: Build) -> None:
     assert mistakes(
         build,
         zones={"rack1": "10.1.0.0/16", "empty": "10.2.0.0/16"},
@@ -122,19 +122,21 @@ def test_every_mistake(build: Build) -> None:
         ("admin@[2001:db8::1]", "2001:db8::1", 22),
     ],
 )
-def test_a_bastion(build: Build, text: str, host: str, port: int) -> None:
+def test_bastion_is_parsed_into_host_user_and_port(
+    build: Build, text: str, host: str, port: int
+) -> None:
     cluster = build(nodes=NODES, bastion=text)
     assert cluster.bastion == {"ansible_host": host, "ansible_user": "admin", "ansible_port": port}
     assert len(cluster.hosts) == 7
 
 
 @pytest.mark.parametrize("user", ["my_user", "_backup", "svc_", "machine$", "first.last"])
-def test_the_login_of_a_bastion_is_any_that_a_host_may_have(build: Build, user: str) -> None:
+def test_bastion_accepts_any_valid_user_name(build: Build, user: str) -> None:
     bastion = build(nodes=NODES, bastion=f"{user}@10.0.0.1").bastion
     assert bastion == {"ansible_host": "10.0.0.1", "ansible_user": user, "ansible_port": 22}
 
 
-def test_a_host_that_is_called_like_it(build: Build) -> None:
+def test_host_named_bastion_is_rejected_if_a_bastion_is_set(build: Build) -> None:
     with pytest.raises(IpListError) as raised:
         build(nodes="10.1.1.2 bastion,10.1.1.3", bastion="admin@10.9.9.9")
     assert raised.value.mistakes == (
@@ -157,5 +159,5 @@ def test_a_host_that_is_called_like_it(build: Build) -> None:
         ("-x@b", "'-x' is not a valid SSH user; expected user@address or user@address:port"),
     ],
 )  # fmt: skip
-def test_what_is_no_bastion(build: Build, value: object, mistake: str) -> None:
+def test_invalid_bastion_is_rejected(build: Build, value: object, mistake: str) -> None:
     assert mistakes(build, bastion=value) == (f"bastion: {mistake}",)

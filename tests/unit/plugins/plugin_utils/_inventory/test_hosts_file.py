@@ -9,12 +9,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.hosts_file 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import address
 
 
-def test_the_lines() -> None:
+def test_each_host_gets_a_line_with_its_preferred_address() -> None:
     hostvars = {
         "n1": {"ip": "10.1.1.1", "ansible_host": "192.0.2.1"},
         "db1.example.org": {"access_ip": "2001:DB8::1", "ip": "10.1.1.2"},
         "n3": {"access_ip": "", "ansible_host": "192.0.2.3"},
-        # Of IPv6 only, reached by a name or another network.
+        # An IPv6-only host, which Ansible reaches by name or over another network.
         "n4": {"ip6": "fd00::4", "ansible_host": "n4.example.org"},
     }
 
@@ -41,7 +41,9 @@ def test_the_lines() -> None:
         ("a\nb", {"ip": "192.0.2.1"}, "'a\\nb' is not the name of a host"),
     ],
 )  # fmt: skip
-def test_what_gets_no_line(host: str, variables: dict[str, object], mistake: str) -> None:
+def test_invalid_address_or_name_gets_an_error_instead_of_a_line(
+    host: str, variables: dict[str, object], mistake: str
+) -> None:
     assert lines([host], {host: variables}) == ([], [mistake])
 
 
@@ -52,5 +54,5 @@ def test_what_gets_no_line(host: str, variables: dict[str, object], mistake: str
         ("fe80::1%eth0", None), ("", None), (None, None), (1, None), ([], None), ("n1", None),
     ],
 )  # fmt: skip
-def test_an_address(value: object, known: str | None) -> None:
+def test_address_is_normalised_or_rejected(value: object, known: str | None) -> None:
     assert address(value) == known

@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.local impor
 
 @pytest.fixture
 def nonlocal_bind(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """The kernel's switch, for both families."""
+    """Return a fake ip_nonlocal_bind sysctl file, used for both IPv4 and IPv6."""
     switch = tmp_path / "ip_nonlocal_bind"
     switch.write_text("0\n", encoding="ascii")
     monkeypatch.setattr(local, "_NONLOCAL_BIND", {socket.AF_INET: switch, socket.AF_INET6: switch})
@@ -26,15 +26,15 @@ def test_the_loopback_addresses_are_this_machine(nonlocal_bind: Path) -> None:
     assert is_this_machine("127.1.2.3")
 
 
-def test_without_the_switch(nonlocal_bind: Path) -> None:
+def test_detection_works_without_the_nonlocal_bind_sysctl(nonlocal_bind: Path) -> None:
     nonlocal_bind.unlink()
     assert is_this_machine("127.1.2.3")
 
 
-def test_where_binding_proves_nothing(nonlocal_bind: Path) -> None:
+def test_source_address_decides_if_nonlocal_bind_is_enabled(nonlocal_bind: Path) -> None:
     nonlocal_bind.write_text("1\n", encoding="ascii")
     assert is_this_machine("127.0.0.1")
-    # The kernel talks to it from 127.0.0.1.
+    # The kernel's source address for 127.1.2.3 is 127.0.0.1, so the two do not match.
     assert not is_this_machine("127.1.2.3")
 
 
@@ -43,7 +43,9 @@ def test_a_documentation_address_is_another_machine(nonlocal_bind: Path) -> None
     assert not is_this_machine("2001:db8::77")
 
 
-def test_without_the_address_family(nonlocal_bind: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unsupported_address_family_means_another_machine(
+    nonlocal_bind: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def refuse(*args: object) -> socket.socket:
         raise OSError(97, "Address family not supported by protocol")
 

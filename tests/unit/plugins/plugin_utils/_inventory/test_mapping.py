@@ -25,7 +25,7 @@ def read(data: dict[object, object]) -> Node:
     return node
 
 
-def test_all_keys() -> None:
+def test_all_mapping_keys_are_read() -> None:
     node = read(
         {
             "ip": "10.1.1.1",
@@ -50,7 +50,7 @@ def test_all_keys() -> None:
     )
 
 
-def test_access_addresses_default_to_the_own_ones() -> None:
+def test_access_addresses_default_to_ip_and_ip6() -> None:
     node = read({"ip": "10.1.1.1", "ip6": "2001:db8::1"})
     assert (node.access_ip, node.access_ip6) == (node.ip, node.ip6)
 
@@ -61,12 +61,12 @@ def test_an_ipv6_address_in_ip_is_ip6() -> None:
     assert (str(node.ip6), str(node.access_ip6)) == ("2001:db8::1", "2001:db8:1::1")
 
 
-def test_a_key_without_value_is_not_given() -> None:
+def test_null_value_counts_as_unset() -> None:
     assert read({"ip": "10.1.1.1", "name": None, "vars": None}).variables == {}
 
 
 @pytest.mark.parametrize("target", ["10.9.9.9", "2001:db8::9", "bastion.example.com", "my_alias"])
-def test_ansible_host(target: str) -> None:
+def test_ansible_host_accepts_addresses_names_and_aliases(target: str) -> None:
     assert read({"ip": "10.1.1.1", "ansible_host": target}).ansible_host == target
 
 
@@ -155,7 +155,9 @@ def test_ansible_host(target: str) -> None:
         ),
     ],
 )
-def test_every_mistake_in_a_mapping(data: dict[object, object], messages: list[str]) -> None:
+def test_all_errors_in_a_mapping_are_reported(
+    data: dict[object, object], messages: list[str]
+) -> None:
     with pytest.raises(IpListError) as caught:
         read(data)
     assert list(caught.value.mistakes) == messages

@@ -67,16 +67,16 @@ def test_address_mistakes_are_reported_once_for_each_entry() -> None:
         (b"x", "another type (b'x')"),
     ],
 )
-def test_describe(value: object, expected: str) -> None:
+def test_describe_names_the_type_and_value(value: object, expected: str) -> None:
     assert describe(value) == expected
 
 
-def test_show_cuts_what_is_long() -> None:
+def test_show_truncates_long_values() -> None:
     assert show("x" * 58) == repr("x" * 58)
     assert show("x" * 59) == "'" + "x" * 59 + "..."
 
 
-def test_did_you_mean() -> None:
+def test_did_you_mean_suggests_only_close_matches() -> None:
     assert did_you_mean("workerz", ["nodes", "workers"]) == "; did you mean workers?"
     assert did_you_mean("colour", ["nodes", "workers"]) == ""
     assert did_you_mean("w" * 61, ["w" * 60]) == ""

@@ -28,7 +28,7 @@ RULE = (
         f"{'x' * 31}.{'y' * 31}",
     ],
 )
-def test_valid_names(name: str) -> None:
+def test_valid_names_are_accepted(name: str) -> None:
     assert name_mistake(name) == ""
 
 
@@ -56,10 +56,10 @@ def test_valid_names(name: str) -> None:
         ("12", "'12' looks like an address, not a name; write for example node-12"),
     ],
 )
-def test_invalid_names(name: str, message: str) -> None:
+def test_invalid_names_are_rejected_with_a_suggestion(name: str, message: str) -> None:
     assert name_mistake(name) == message
 
 
-def test_the_nearest_name_keeps_labels() -> None:
+def test_suggested_name_keeps_the_dns_labels() -> None:
     assert nearest_name("My Host.Example.COM") == "my-host.example.com"
     assert nearest_name("...") == ""

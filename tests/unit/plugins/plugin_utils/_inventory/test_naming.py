@@ -48,19 +48,19 @@ def nodes(*words: str) -> list[Node]:
         ("{zone}-x", "worker", "Rack_A/1", "rack-a-1-x"),
     ],
 )
-def test_names(pattern: str, role: str, zone: str, name: str) -> None:
+def test_placeholders_are_expanded(pattern: str, role: str, zone: str, name: str) -> None:
     node = nodes("10.1.1.1", "10.20.1.4")[1]
     naming = read(pattern)
     assert naming.fits(node)
     assert naming.name(node, role, zone) == name
 
 
-def test_a_given_name_wins() -> None:
+def test_explicit_name_overrides_the_pattern() -> None:
     (node,) = nodes("db1,10.1.1.1")
     assert read("n{index}").name(node, "worker", "z") == "db1"
 
 
-def test_ipv6_in_full_length() -> None:
+def test_ip_placeholder_expands_ipv6_in_full() -> None:
     (node,) = nodes("2001:db8::1")
     name = read("node-{ip}").name(node, "worker", "z")
     assert name == "node-2001-0db8-0000-0000-0000-0000-0000-0001"
@@ -73,7 +73,7 @@ def test_ipv6_has_no_octets() -> None:
     assert not naming.fits(bare)
 
 
-def test_uses_role() -> None:
+def test_uses_role_detects_the_role_placeholder() -> None:
     assert read("{role}-{ip}").uses_role
     assert not read("node-{ip}").uses_role
 
@@ -141,14 +141,16 @@ def test_uses_role() -> None:
         ),
     ],
 )
-def test_every_mistake(pattern: object, role_names: object, messages: list[str]) -> None:
+def test_invalid_patterns_and_role_names_are_reported(
+    pattern: object, role_names: object, messages: list[str]
+) -> None:
     with pytest.raises(IpListError) as caught:
         read(pattern, role_names)
     assert list(caught.value.mistakes) == messages
     assert read_naming(pattern, role_names, Mistakes()) is None
 
 
-def test_two_hosts_with_one_name() -> None:
+def test_duplicate_name_is_reported() -> None:
     first, second = nodes("10.1.1.1", "10.2.1.1")
     mistakes = Mistakes()
     names = Names(mistakes)

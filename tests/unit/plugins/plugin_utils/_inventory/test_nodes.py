@@ -31,17 +31,17 @@ def refusal(*values: Any) -> tuple[str, ...]:
     return caught.value.mistakes
 
 
-def test_an_address() -> None:
+def test_ipv4_address_becomes_a_node() -> None:
     ip = ip_address("10.1.1.1")
     assert read("10.1.1.1") == [Node(1, "item 1", None, ip, ip)]
 
 
-def test_an_ipv6_address() -> None:
+def test_ipv6_address_becomes_a_node() -> None:
     ip6 = ip_address("2001:db8::1")
     assert read("2001:db8::1") == [Node(1, "item 1", None, None, None, ip6, ip6)]
 
 
-def test_name_and_access_address() -> None:
+def test_name_and_access_address_are_parsed() -> None:
     (node,) = read("n1,10.1.1.1,192.168.1.1")
     assert (node.name, str(node.ip), str(node.access_ip)) == ("n1", "10.1.1.1", "192.168.1.1")
     (node,) = read("2001:db8::1,2001:db8:1::1")
@@ -49,7 +49,7 @@ def test_name_and_access_address() -> None:
     assert (str(node.ip6), str(node.access_ip6)) == ("2001:db8::1", "2001:db8:1::1")
 
 
-def test_numbers_count_all_addresses_of_the_list() -> None:
+def test_nodes_are_numbered_across_all_entries() -> None:
     nodes = read("10.1.1.1", "10.1.1.5-7", "10.1.1.9")
     assert [(node.number, str(node.ip), node.place) for node in nodes] == [
         (1, "10.1.1.1", "item 1"),
@@ -61,18 +61,18 @@ def test_numbers_count_all_addresses_of_the_list() -> None:
 
 
 @pytest.mark.parametrize("prefix", [16, 22, 24, 28, 30, 31, 32])
-def test_a_network_is_its_usable_addresses(prefix: int) -> None:
+def test_network_expands_to_its_usable_addresses(prefix: int) -> None:
     network = ip_network(f"10.1.0.0/{prefix}")
     assert [node.ip for node in read(str(network))] == list(network.hosts())
 
 
 @pytest.mark.parametrize("prefix", [112, 126, 127, 128])
-def test_an_ipv6_network_is_its_usable_addresses(prefix: int) -> None:
+def test_ipv6_network_expands_to_its_usable_addresses(prefix: int) -> None:
     network = ip_network(f"2001:db8::/{prefix}")
     assert [node.ip6 for node in read(str(network))] == list(network.hosts())
 
 
-def test_only_a_network_says_that_its_addresses_are_no_edges() -> None:
+def test_only_addresses_from_a_network_entry_are_marked_inside() -> None:
     assert [node.inside for node in read("10.1.1.0/30", "10.1.1.8-9", "10.1.1.0/32")] == [
         True,
         True,
@@ -82,7 +82,7 @@ def test_only_a_network_says_that_its_addresses_are_no_edges() -> None:
     ]
 
 
-def test_the_largest_range() -> None:
+def test_range_is_limited_to_65536_addresses() -> None:
     assert len(read("10.1.0.1-10.2.0.0")) == 65_536
     assert refusal("10.1.0.0-10.2.0.0") == (
         "item 1: '10.1.0.0-10.2.0.0' is 65,537 addresses, more than the 65,536 that one entry may"
@@ -115,7 +115,7 @@ def test_a_huge_network_is_refused_at_once() -> None:
         ("ff02::1", "ff02::1", "a multicast address"),
     ],
 )
-def test_addresses_that_no_host_can_have(word: str, address: str, label: str) -> None:
+def test_special_purpose_addresses_are_rejected(word: str, address: str, label: str) -> None:
     assert refusal(word) == (
         f"item 1: '{address}' is {label}; expected an address that every host of the cluster can"
         " reach",
@@ -131,7 +131,7 @@ def test_every_wrong_entry_is_reported_and_the_others_are_kept() -> None:
     assert [mistake.partition(":")[0] for mistake in caught.value.mistakes] == ["b", "c"]
 
 
-def test_addresses_of_a_node() -> None:
+def test_node_lists_its_own_and_access_addresses() -> None:
     (node,) = read({"ip": "10.1.1.1", "ip6": "2001:db8::1", "access_ip": "10.9.1.1"})
     assert [str(address) for address in node.own] == ["10.1.1.1", "2001:db8::1"]
     assert [str(address) for address in node.addresses] == ["10.1.1.1", "2001:db8::1", "10.9.1.1"]

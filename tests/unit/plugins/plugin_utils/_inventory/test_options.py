@@ -81,12 +81,12 @@ def test_the_choices_are_those_of_the_documentation(choices: tuple[str, ...], te
     assert all(choice in documented for choice in choices)
 
 
-def test_a_count_may_be_a_text(defaults: dict[str, object]) -> None:
+def test_count_may_be_a_string(defaults: dict[str, object]) -> None:
     options = read(defaults, control_plane="2", etcd=" 5 ")
     assert (options.control_plane, options.etcd) == (2, 5)
 
 
-def test_lists_stay_unread(defaults: dict[str, object]) -> None:
+def test_host_lists_are_passed_on_unparsed(defaults: dict[str, object]) -> None:
     options = read(defaults, control_plane=["a"], etcd="a b", workers=["c"])
     assert (options.control_plane, options.etcd) == (Entries(["a"]), Entries("a b"))
     assert options.workers == Entries(["c"])
@@ -99,11 +99,11 @@ def test_role_names_are_merged(defaults: dict[str, object]) -> None:
     assert options.role_names == {"control_plane": "master", "etcd": "etcd", "worker": "node"}
 
 
-def test_an_option_without_value_is_not_given(defaults: dict[str, object]) -> None:
+def test_null_option_counts_as_unset(defaults: dict[str, object]) -> None:
     assert read(defaults, etcd=None, zones=None, workers=None, naming=None) == read(defaults)
 
 
-def test_the_environment_speaks_where_the_file_does_not(defaults: dict[str, object]) -> None:
+def test_environment_supplies_nodes_only_if_the_file_does_not(defaults: dict[str, object]) -> None:
     defaults = {**defaults, "nodes": "10.1.1.1"}
     assert read(defaults).nodes == "10.1.1.1"
     assert read(defaults, nodes=["10.1.1.2"]).nodes == ["10.1.1.2"]
@@ -182,7 +182,7 @@ def test_the_environment_speaks_where_the_file_does_not(defaults: dict[str, obje
         ),
     ],
 )
-def test_every_mistake(
+def test_invalid_options_are_reported(
     defaults: dict[str, object], written: dict[str, object], messages: list[str]
 ) -> None:
     with pytest.raises(IpListError) as caught:
@@ -190,7 +190,7 @@ def test_every_mistake(
     assert list(caught.value.mistakes) == messages
 
 
-def test_the_groups_of_kubespray_take_no_conditions(
+def test_kubespray_group_names_are_reserved_in_the_groups_option(
     defaults: dict[str, object], build: Callable[..., Cluster]
 ) -> None:
     own = build(nodes="10.1.1.1").groups
@@ -203,7 +203,9 @@ def test_the_groups_of_kubespray_take_no_conditions(
     ]
 
 
-def test_an_unknown_option_far_from_all_lists_them(defaults: dict[str, object]) -> None:
+def test_unknown_option_without_a_close_match_lists_all_options(
+    defaults: dict[str, object],
+) -> None:
     with pytest.raises(IpListError) as caught:
         read(defaults, colour="red")
     options = ", ".join(sorted(defaults))

@@ -35,7 +35,7 @@ node_lists = st.lists(st.sampled_from(ADDRESSES), min_size=1, max_size=24, uniqu
 
 @st.composite
 def requests(draw: st.DrawFn) -> dict[str, object]:
-    """Options that fit together: counts within the list, an odd etcd, workers left."""
+    """Generate consistent options: counts fit the node list, etcd is odd, and workers remain."""
     nodes = draw(node_lists)
     options: dict[str, object] = {
         "nodes": nodes,
@@ -62,14 +62,14 @@ def names(cluster: Cluster) -> list[str]:
 
 
 def members(cluster: Cluster, group: str) -> list[object]:
-    """The addresses of a group's hosts: those stay when a role changes names."""
+    """Return the addresses of a group's hosts. Unlike names, they do not change with a host's role."""
     by_name = {host.name: host.variables["ip"] for host in cluster.hosts}
     return [by_name[name] for name in cluster.groups[group]]
 
 
 @quick
 @given(options=requests(), workers=st.sampled_from(WORKERS), layout=st.sampled_from(LAYOUTS))
-def test_nothing_is_lost_or_doubled(
+def test_no_host_is_lost_or_duplicated(
     build: Build, options: dict[str, object], workers: str, layout: str
 ) -> None:
     try:
@@ -81,7 +81,7 @@ def test_nothing_is_lost_or_doubled(
             dedicated_control_plane_from=16,
         )
     except IpListError as e:
-        # No worker left, or no room for a dedicated etcd: the only reasons there can be.
+        # The only valid errors are that no worker is left, or that there are too few hosts for a dedicated etcd.
         assert all(mistake.startswith(("workers: ", "layout: ")) for mistake in e.mistakes)
         return
     assert addresses(cluster) == options["nodes"]
@@ -111,7 +111,7 @@ def test_the_default_etcd_is_odd(build: Build, nodes: list[str]) -> None:
     options=requests(),
     more=st.lists(st.sampled_from(ADDRESSES), min_size=1, max_size=4, unique=True),
 )
-def test_an_address_at_the_end_changes_no_other_host(
+def test_appending_an_address_changes_no_other_host(
     build: Build, options: dict[str, object], more: list[str]
 ) -> None:
     nodes = options["nodes"]
@@ -133,7 +133,7 @@ def test_an_address_at_the_end_changes_no_other_host(
     more=st.lists(st.sampled_from(ADDRESSES), min_size=1, max_size=8, unique=True),
     threshold=st.integers(1, 24),
 )
-def test_an_address_at_the_end_moves_roles_only_where_a_pin_said_so(
+def test_appending_an_address_moves_roles_only_if_a_pin_was_suggested(
     build: Build, options: dict[str, object], more: list[str], threshold: int
 ) -> None:
     nodes = options["nodes"]
@@ -142,7 +142,7 @@ def test_an_address_at_the_end_moves_roles_only_where_a_pin_said_so(
     grown = [*nodes, *(address for address in more if address not in nodes)]
     try:
         before = build(**options)
-    except IpListError:  # no room for a dedicated etcd
+    except IpListError:  # too few hosts for a dedicated etcd
         return
     pin = before.variables.get("k8n_etcd_pin")
     if pin is None:
@@ -165,7 +165,9 @@ def test_an_address_at_the_end_moves_roles_only_where_a_pin_said_so(
 
 @quick
 @given(options=requests(), more=st.lists(st.sampled_from(ADDRESSES), max_size=4, unique=True))
-def test_listed_members_stay(build: Build, options: dict[str, object], more: list[str]) -> None:
+def test_explicitly_listed_etcd_members_never_move(
+    build: Build, options: dict[str, object], more: list[str]
+) -> None:
     nodes = options["nodes"]
     assert isinstance(nodes, list)
     before = build(**options)
@@ -180,7 +182,7 @@ def test_listed_members_stay(build: Build, options: dict[str, object], more: lis
 
 @quick
 @given(options=requests())
-def test_there_is_a_pin_exactly_where_one_address_more_can_change_members(
+def test_pin_is_suggested_exactly_if_another_address_can_move_members(
     build: Build, options: dict[str, object]
 ) -> None:
     nodes = options["nodes"]
@@ -197,7 +199,7 @@ def test_there_is_a_pin_exactly_where_one_address_more_can_change_members(
 
 @quick
 @given(options=requests(), data=st.data())
-def test_exclude_takes_exactly_these_hosts(
+def test_exclude_removes_exactly_the_given_hosts(
     build: Build, options: dict[str, object], data: st.DataObject
 ) -> None:
     nodes = options["nodes"]
@@ -213,7 +215,9 @@ def test_exclude_takes_exactly_these_hosts(
 
 @quick
 @given(nodes=node_lists, separator=st.sampled_from([" ", ", ", "\n", "\t", ",\n  "]))
-def test_a_list_and_a_text_are_the_same(build: Build, nodes: list[str], separator: str) -> None:
+def test_list_and_string_give_the_same_inventory(
+    build: Build, nodes: list[str], separator: str
+) -> None:
     text = separator.join(nodes)
     assert build(nodes=text) == build(nodes=nodes) == build(environment=text)
 
@@ -269,7 +273,7 @@ def test_any_input_gives_an_inventory_or_a_list_of_mistakes(
 
 @quick
 @given(text=words)
-def test_any_text_as_naming(build: Build, text: str) -> None:
+def test_any_naming_string_is_accepted_or_cleanly_rejected(build: Build, text: str) -> None:
     try:
         build(nodes="10.1.1.1 10.1.1.2", naming=text)
     except IpListError as e:

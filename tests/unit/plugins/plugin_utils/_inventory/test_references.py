@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.references 
 
 
 def names_of(node: Node) -> Iterable[str]:
-    """A name given, or one for either of two roles."""
+    """Return the node's explicit name, or its possible names for two roles."""
     return [node.name] if node.name else [f"cp{node.number}", f"node{node.number}"]
 
 
@@ -60,7 +60,9 @@ def find(value: object, option: str = "etcd", excluded: dict[int, str] | None = 
         ([{"ip": "10.2.1.1", "name": "db1", "access_ip": "192.168.1.1"}], [5]),
     ],
 )
-def test_find(value: object, positions: list[int]) -> None:
+def test_hosts_are_found_by_address_range_network_or_name(
+    value: object, positions: list[int]
+) -> None:
     assert find(value) == positions
 
 
@@ -121,13 +123,13 @@ def test_find(value: object, positions: list[int]) -> None:
         ([{"vars": {}}], "etcd, item 1: {'vars': {}} needs ip or name to identify the host"),
     ],
 )
-def test_find_refuses(value: object, message: str) -> None:
+def test_invalid_host_references_are_rejected(value: object, message: str) -> None:
     with pytest.raises(IpListError) as caught:
         find(value)
     assert str(caught.value) == message
 
 
-def test_a_host_that_is_left_out() -> None:
+def test_reference_to_an_excluded_host_is_rejected() -> None:
     with pytest.raises(IpListError) as caught:
         find(["10.1.1.1"], excluded={1: "exclude, item 3"})
     assert str(caught.value) == (
@@ -135,7 +137,7 @@ def test_a_host_that_is_left_out() -> None:
     )
 
 
-def test_a_range_without_the_hosts_that_are_left_out() -> None:
+def test_range_skips_excluded_hosts() -> None:
     assert find(["10.1.1.1-4"], excluded={1: "x", 3: "x"}) == [2, 4]
 
 
@@ -144,7 +146,7 @@ def test_exclude_may_overlap_and_be_empty() -> None:
     assert find([], "exclude") == []
 
 
-def test_a_name_that_fits_two_hosts() -> None:
+def test_name_that_matches_two_hosts_is_rejected() -> None:
     nodes = read_nodes([Item("", "10.1.1.1-2")], Mistakes())
     mistakes = Mistakes()
     find_all(["n"], "etcd", Directory(nodes, lambda node: ["n"]), mistakes)

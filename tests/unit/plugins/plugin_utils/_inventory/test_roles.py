@@ -27,7 +27,7 @@ KUBEADM = {"etcd_deployment_type": "kubeadm"}
         (KUBEADM, {"etcd": ["a"]}, ["a"]),
     ],
 )
-def test_the_members_of_etcd(variables, groups, members):
+def test_etcd_members_depend_on_the_deployment_type(variables, groups, members):
     hostvars = dict.fromkeys("abc", variables)
 
     assert roles.etcd_members(groups, hostvars) == members
@@ -52,5 +52,5 @@ def test_the_members_of_etcd(variables, groups, members):
         (["kube_node", "etcd"], KUBEADM, {"kube_node", "k8s_cluster"}),
     ],
 )
-def test_the_groups_of_one_host(names, variables, groups):
+def test_effective_groups_of_a_host_depend_on_the_deployment_type(names, variables, groups):
     assert roles.of_host(names, variables.get("etcd_deployment_type")) == groups

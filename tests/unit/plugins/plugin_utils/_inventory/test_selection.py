@@ -29,7 +29,7 @@ AUTO = STACKED._replace(workers=None, dedicated_etcd_from=5, dedicated_control_p
 
 
 def choose(wishes: Wishes, zones: str) -> Roles:
-    """One letter for the zone of each host."""
+    """Choose the roles for a list of hosts. `zones` has one letter per host, which names its zone."""
     mistakes = Mistakes()
     roles = choose_roles(wishes, list(zones), mistakes)
     mistakes.raise_if_any()
@@ -46,7 +46,9 @@ def refusal(wishes: Wishes, zones: str) -> str:
 @pytest.mark.parametrize(
     ("zones", "etcd"), [("a", [0]), ("aa", [0]), ("aaa", [0, 1, 2]), ("aaaaaa", [0, 1, 2])]
 )
-def test_the_default_is_three_members_from_three_hosts_on(zones: str, etcd: list[int]) -> None:
+def test_default_etcd_has_three_members_with_three_or_more_hosts(
+    zones: str, etcd: list[int]
+) -> None:
     assert choose(STACKED, zones).etcd == etcd
 
 
@@ -59,11 +61,11 @@ def test_the_default_is_three_members_from_three_hosts_on(zones: str, etcd: list
         ([3], "aacbbd", [0, 3, 4], False),
         (1, "abcda", [0, 1, 4], False),
         (2, "abcdaa", [0, 4, 5], True),
-        # The first of the given list counts, not the first in list order.
+        # The zone is that of the first listed control plane host, not the first in node order.
         ([4, 0], "aaabbb", [3, 4, 5], True),
     ],
 )
-def test_near_control_plane(
+def test_near_control_plane_prefers_the_control_planes_zone(
     control_plane: int | list[int], zones: str, etcd: list[int], settled: bool
 ) -> None:
     roles = choose(STACKED._replace(control_plane=control_plane), zones)
@@ -86,12 +88,14 @@ def test_one_member_near_the_control_plane_is_the_control_plane() -> None:
         (1, "ab", [0], True),
     ],
 )
-def test_spread(count: int, zones: str, etcd: list[int], settled: bool) -> None:
+def test_spread_distributes_members_across_zones(
+    count: int, zones: str, etcd: list[int], settled: bool
+) -> None:
     roles = choose(STACKED._replace(etcd=count, etcd_placement="spread"), zones)
     assert (roles.etcd, roles.etcd_settled) == (etcd, settled)
 
 
-def test_first_is_always_settled() -> None:
+def test_placement_first_is_stable_under_growth() -> None:
     roles = choose(STACKED._replace(etcd_placement="first", control_plane=[4]), "abcde")
     assert (roles.etcd, roles.etcd_settled) == ([0, 1, 2], True)
 
@@ -116,11 +120,13 @@ def test_a_listed_control_plane_is_kept_in_its_order() -> None:
         (None, [0, 1, 2, 3, 4]),
     ],
 )
-def test_workers(workers: str | list[int] | None, expected: list[int]) -> None:
+def test_workers_option_selects_the_workers(
+    workers: str | list[int] | None, expected: list[int]
+) -> None:
     assert choose(STACKED._replace(workers=workers), "aaaaa").workers == expected
 
 
-def test_exclude_both_leaves_out_both() -> None:
+def test_exclude_both_excludes_control_plane_and_etcd_hosts() -> None:
     wishes = STACKED._replace(workers="exclude_both", control_plane=[4], etcd_placement="first")
     assert choose(wishes, "aaaaa").workers == [3]
 
@@ -160,23 +166,23 @@ def test_exclude_both_leaves_out_both() -> None:
         ),
     ],
 )
-def test_a_layout_that_cannot_be(wishes: Wishes, zones: str, message: str) -> None:
+def test_impossible_layout_is_rejected(wishes: Wishes, zones: str, message: str) -> None:
     assert refusal(wishes, zones) == message
 
 
-def test_auto_below_the_thresholds_is_stacked() -> None:
+def test_auto_layout_below_the_thresholds_is_stacked() -> None:
     assert choose(AUTO._replace(control_plane=2), "aaaa") == Roles(
         [0, 1], [0, 1, 2], [0, 1, 2, 3], [], True, ("control_plane", "etcd", "workers")
     )
 
 
-def test_auto_gives_etcd_hosts_of_its_own() -> None:
+def test_auto_layout_dedicates_hosts_to_etcd() -> None:
     assert choose(AUTO._replace(control_plane=2), "aaaaaa") == Roles(
         [3, 4], [0, 1, 2], [3, 4, 5], [0, 1, 2], True
     )
 
 
-def test_auto_gives_the_control_plane_hosts_of_its_own() -> None:
+def test_auto_layout_dedicates_hosts_to_the_control_plane() -> None:
     assert choose(AUTO._replace(control_plane=2), "aaaaaaaa") == Roles(
         [3, 4], [0, 1, 2], [5, 6, 7], [0, 1, 2], True
     )
@@ -188,22 +194,22 @@ def test_auto_places_etcd_near_the_listed_control_plane_but_not_on_it() -> None:
     )
 
 
-def test_auto_spreads() -> None:
+def test_auto_layout_honours_spread_placement() -> None:
     roles = choose(AUTO._replace(etcd_placement="spread"), "aabbcc")
     assert (roles.etcd, roles.control_plane) == ([0, 2, 4], [1])
 
 
-def test_auto_yields_to_what_is_given() -> None:
+def test_explicit_options_override_the_auto_layout() -> None:
     given = AUTO._replace(control_plane=[0, 1], etcd=[1, 2, 3], workers="all")
     assert choose(given, "aaaaaa") == Roles([0, 1], [1, 2, 3], [0, 1, 2, 3, 4, 5], [], True)
     given = AUTO._replace(etcd=[1, 2, 3])
     assert choose(given, "aaaaaa") == Roles([0], [1, 2, 3], [0, 4, 5], [1, 2, 3], True)
 
 
-def test_auto_is_not_settled_if_growth_would_move_members() -> None:
-    # Counted: below and above the threshold the members are the same hosts.
+def test_auto_layout_is_unstable_if_growth_would_move_members() -> None:
+    # With a control plane count, the members are the same hosts below and above the threshold.
     assert choose(AUTO, "aaaa").etcd_settled
-    # Listed: above the threshold the control plane host stops being a member.
+    # With a listed control plane, its host stops being a member above the threshold.
     assert not choose(AUTO._replace(control_plane=[0]), "aaaa").etcd_settled
     assert choose(AUTO._replace(control_plane=[3], etcd_placement="first"), "aaaa").etcd_settled
 
@@ -235,7 +241,7 @@ def test_auto_is_not_settled_if_growth_would_move_members() -> None:
         ),
     ],
 )
-def test_check_counts(
+def test_counts_above_the_number_of_nodes_are_rejected(
     control_plane: int | None, etcd: int | None, total: int, messages: list[str]
 ) -> None:
     mistakes = Mistakes()
@@ -249,7 +255,7 @@ def test_check_counts(
 
 
 @pytest.mark.parametrize("etcd", [2, 4, [0, 1], [3, 2, 1, 0]])
-def test_an_even_etcd_is_a_mistake(etcd: int | list[int]) -> None:
+def test_even_etcd_count_is_rejected(etcd: int | list[int]) -> None:
     mistakes = Mistakes()
     check_even(etcd, 8, lambda: False, mistakes)
     with pytest.raises(IpListError, match=r"^etcd: [24] etcd members are an even number: "):
@@ -257,7 +263,7 @@ def test_an_even_etcd_is_a_mistake(etcd: int | list[int]) -> None:
 
 
 @pytest.mark.parametrize("etcd", [1, 3, [0], [0, 1, 2]])
-def test_an_odd_etcd_is_none(etcd: int | list[int]) -> None:
+def test_odd_etcd_count_is_accepted(etcd: int | list[int]) -> None:
     mistakes = Mistakes()
     check_even(etcd, 8, lambda: False, mistakes)
     assert len(mistakes) == 0

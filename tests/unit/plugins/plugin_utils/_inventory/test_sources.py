@@ -41,11 +41,11 @@ def mistakes_of(mistakes: Mistakes) -> tuple[str, ...]:
         (" , ", []),
     ],
 )
-def test_split_words(text: str, words: list[str]) -> None:
+def test_words_are_split_at_whitespace_and_trailing_commas(text: str, words: list[str]) -> None:
     assert split_words(text) == words
 
 
-def test_one_text_is_numbered_by_words() -> None:
+def test_string_entries_are_numbered_by_word() -> None:
     assert list(read_items("10.1.1.1 10.1.1.2", "nodes", Mistakes())) == [
         Item("nodes, word 1", "10.1.1.1"),
         Item("nodes, word 2", "10.1.1.2"),
@@ -99,7 +99,7 @@ def test_an_option_of_the_wrong_type_is_a_mistake(value: object, message: str) -
     assert mistakes_of(mistakes) == (message,)
 
 
-def test_nodes_file(tmp_path: Path) -> None:
+def test_nodes_file_entries_are_numbered_by_line(tmp_path: Path) -> None:
     text = "\ufeff# all nodes\r\n10.1.1.1 b,10.1.1.2 # two\r\n\r\n10.1.1.3,\r\n"
     (tmp_path / "nodes.txt").write_bytes(text.encode())
     assert list(read_nodes_file("nodes.txt", tmp_path, Mistakes())) == [
@@ -109,7 +109,7 @@ def test_nodes_file(tmp_path: Path) -> None:
     ]
 
 
-def test_an_absolute_nodes_file(tmp_path: Path) -> None:
+def test_nodes_file_accepts_an_absolute_path(tmp_path: Path) -> None:
     path = tmp_path / "nodes.txt"
     path.write_text("10.1.1.1", encoding="utf-8")
     items = list(read_nodes_file(str(path), Path("/nonexistent"), Mistakes()))
@@ -121,12 +121,12 @@ def test_an_absolute_nodes_file(tmp_path: Path) -> None:
     [
         ("none.txt", "No such file or directory"),
         (".", "Is a directory"),
-        # Each Python has its own words for it.
+        # The wording differs between Python versions.
         ("a\0b", "(stat: )?embedded null (byte|character)( in path)?"),
         ("~nobody-of-that-name/x", r"Could not determine home directory\."),
     ],
 )
-def test_a_nodes_file_that_cannot_be_read(tmp_path: Path, name: str, reason: str) -> None:
+def test_unreadable_nodes_file_is_reported(tmp_path: Path, name: str, reason: str) -> None:
     mistakes = Mistakes()
     assert list(read_nodes_file(name, tmp_path, mistakes)) == []
     (said,) = mistakes_of(mistakes)
@@ -139,7 +139,7 @@ def test_a_nodes_file_that_cannot_be_read(tmp_path: Path, name: str, reason: str
     ), said
 
 
-def test_a_nodes_file_that_is_not_text(tmp_path: Path) -> None:
+def test_binary_nodes_file_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "nodes.xlsx").write_bytes(b"PK\x03\x04\x14\x00\xe9")
     mistakes = Mistakes()
     assert list(read_nodes_file("nodes.xlsx", tmp_path, mistakes)) == []
@@ -148,7 +148,7 @@ def test_a_nodes_file_that_is_not_text(tmp_path: Path) -> None:
     )
 
 
-def test_an_empty_nodes_file(tmp_path: Path) -> None:
+def test_empty_nodes_file_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "nodes.txt").write_text("# nothing yet\n", encoding="utf-8")
     mistakes = Mistakes()
     assert list(read_nodes_file("nodes.txt", tmp_path, mistakes)) == []

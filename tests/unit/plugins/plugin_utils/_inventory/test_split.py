@@ -15,7 +15,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.split impor
 )
 
 HEADS = ["cp1", "cp2", "cp3"]
-# Ten in each of three racks, in turn.
+# Thirty hosts, assigned round-robin to three racks.
 RACKS = {f"n{number}": f"rack{number % 3}" for number in range(30)}
 ZONES = {**dict.fromkeys(HEADS, "rack0"), **RACKS}
 
@@ -24,7 +24,9 @@ ZONES = {**dict.fromkeys(HEADS, "rack0"), **RACKS}
     ("count", "size", "sizes"),
     [(0, 200, [0]), (1, 200, [1]), (200, 200, [200]), (201, 200, [101, 100])],
 )
-def test_parts_of_about_the_same_size(count: int, size: int, sizes: list[int]) -> None:
+def test_hosts_are_split_into_parts_of_similar_size(
+    count: int, size: int, sizes: list[int]
+) -> None:
     hosts = [f"w{number}" for number in range(count)]
 
     parts = split(hosts, size)
@@ -43,20 +45,20 @@ def test_the_control_plane_comes_first_and_each_batch_has_its_share_of_each_zone
     assert sorted(name for each in workers for name in each) == sorted(RACKS)
 
 
-def test_of_etcd_and_the_control_plane_one_host_at_a_time_is_interrupted() -> None:
+def test_disruptive_run_takes_etcd_and_control_plane_hosts_one_at_a_time() -> None:
     batches = plan([*HEADS, *RACKS], HEADS, ZONES, 100, interrupts=True)
 
     assert batches[:3] == [["cp1"], ["cp2"], ["cp3"]]
     assert [len(each) for each in batches[3:]] == [30]
 
 
-def test_without_workers_or_without_heads_no_batch_is_empty() -> None:
+def test_no_batch_is_empty_without_workers_or_control_plane_hosts() -> None:
     assert plan(HEADS, HEADS, ZONES, 2, interrupts=False) == [["cp1", "cp3"], ["cp2"]]
     assert plan(["n1"], [], ZONES, 2, interrupts=True) == [["n1"]]
 
 
 @pytest.mark.parametrize(("hosts", "size"), [(1, 100), (480, 100), (1000, 150), (5000, 550)])
-def test_a_batch_grows_with_the_inventory_that_it_has_to_read(hosts: int, size: int) -> None:
+def test_batch_size_grows_with_the_inventory(hosts: int, size: int) -> None:
     assert size_by_cpu(hosts) == size
 
 

@@ -72,7 +72,7 @@ def test_the_hosts_are_read(tmp_path, tool):
 
 
 @pytest.mark.parametrize("tool", AMBIGUOUS)
-def test_the_printed_choice_reads_the_hosts(tmp_path, tool):
+def test_suggested_selector_reads_the_hosts(tmp_path, tool):
     with pytest.raises(InitError) as refused:
         read(tmp_path, AMBIGUOUS[tool])
     choice = re.search(r"FILE(#[\w,]+)", str(refused.value))[1]

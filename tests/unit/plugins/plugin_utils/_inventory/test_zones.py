@@ -46,7 +46,7 @@ def test_the_default_is_one_zone_for_each_subnet(address: str, name: str) -> Non
     assert find(zones, address) is find(zones, address)
 
 
-def test_the_longest_matching_network_counts() -> None:
+def test_longest_matching_network_wins() -> None:
     zones = read({"site": "10.0.0.0/8", "rack": ["10.1.1.0/24", "2001:db8::/48"], 7: "10.1.0.0/16"})
     assert zones.given
     assert find(zones, "10.1.1.7").name == "rack"
@@ -68,7 +68,7 @@ def test_the_longest_matching_network_counts() -> None:
         ("2001:db8::/127", []),
     ],
 )
-def test_edges(network: str, edges: list[str]) -> None:
+def test_edges_are_the_network_and_broadcast_addresses(network: str, edges: list[str]) -> None:
     zones = read({"z": network})
     zone = find(zones, network.partition("/")[0])
     assert zone.edges == {int(ip_address(edge)) for edge in edges}
@@ -101,7 +101,7 @@ def test_edges(network: str, edges: list[str]) -> None:
         ),
     ],
 )
-def test_every_mistake_in_zones(value: object, messages: list[str]) -> None:
+def test_invalid_zones_are_reported(value: object, messages: list[str]) -> None:
     with pytest.raises(IpListError) as caught:
         read(value)
     assert list(caught.value.mistakes) == messages
