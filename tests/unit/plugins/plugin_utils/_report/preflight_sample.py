@@ -1,7 +1,7 @@
 # Copyright (c) 2026 k8n contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reports to test with: of any size, and with what a hostile host would send."""
+"""Sample reports for tests, including large ones and one with hostile host data."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def probed(*problems: Problem, **more: Any) -> dict[str, Any]:
 
 
 def peers(hubs: int, workers: int = 0) -> dict[str, Any]:
-    """What peer_probe returns where two ports of each pair are open; of workers only their number is there."""
+    """Return a peer_probe result with two open ports per pair. Workers appear only in the counts."""
     names = [f"n{number}" for number in range(hubs)]
     pairs = {one: {other: _open() for other in names if other != one} for one in names}
     tried = hubs * (hubs - 1) + workers * 9
@@ -49,7 +49,7 @@ def _open() -> dict[str, int]:
 
 
 def large(hosts: int, checks: int) -> model.Report:
-    """Every seventh host has something wrong, and each check is unknown somewhere."""
+    """Return a large report in which every seventh host has a warning and each host has one unknown check."""
     names = [f"check_{number}" for number in range(checks)]
     probes, known = {}, {}
     for number in range(hosts):
@@ -74,7 +74,7 @@ def _matrix() -> model.Matrix:
 
 
 def cluster() -> model.Report:
-    """Two zones of which one takes etcd with it, and what was measured between three of the four hosts."""
+    """Return a report of four hosts, three with network measurements, and two zones, one vital to etcd quorum."""
     etcd, worker = ("kube_control_plane", "etcd"), ("kube_node",)
     known = {
         "node-1": model.Known(worker, "attic"),
@@ -114,7 +114,7 @@ def cluster() -> model.Report:
 
 
 def hostile() -> model.Report:
-    """Whatever a host may say says the same."""
+    """Return a report with EVIL in every field that a host can influence."""
     name = f"host{EVIL}"
     probe = probed(
         block(EVIL, EVIL, EVIL),

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 k8n contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""preflight.json, .junit.xml and .html as files: what is in them, and that nothing in them is more than text."""
+"""Tests for the content of preflight.json, .junit.xml and .html, and that host data stays inert text."""
 
 from __future__ import annotations
 
@@ -50,19 +50,19 @@ def small() -> model.Report:
 
 
 @pytest.mark.parametrize("report", [small(), hostile(), large(20, 9), model.build({}, {})])
-def test_the_document_is_as_its_schema_says(report: model.Report) -> None:
+def test_json_report_matches_its_schema(report: model.Report) -> None:
     text = json.dumps(document(report), allow_nan=False)
     jsonschema.Draft202012Validator(SCHEMA).validate(json.loads(text))
 
 
-def test_the_schema_refuses_what_it_does_not_know() -> None:
+def test_schema_rejects_an_unknown_status() -> None:
     data = document(small())
     data["hosts"][0]["checks"]["swap_on"]["status"] = "fine"
     with pytest.raises(jsonschema.ValidationError):
         jsonschema.Draft202012Validator(SCHEMA).validate(data)
 
 
-def test_a_host_of_the_document() -> None:
+def test_json_report_lists_each_hosts_checks_and_a_summary() -> None:
     data = document(small())
     assert data["hosts"] == [
         {
@@ -104,7 +104,7 @@ def test_a_host_of_the_document() -> None:
     }  # fmt: skip
 
 
-def test_levels_of_some_hosts_and_how_much_was_measured_between_them_are_in_the_document() -> None:
+def test_report_includes_host_levels_and_network_test_coverage() -> None:
     data = document(small())
     assert data["levels"] == {"swap_on": "off"}
     assert data["host_levels"] == [
@@ -122,7 +122,7 @@ def test_levels_of_some_hosts_and_how_much_was_measured_between_them_are_in_the_
     assert "Check levels specific to a" in text
 
 
-def test_junit_and_the_summary_have_what_passed_of_no_host() -> None:
+def test_junit_and_summary_include_control_node_and_inventory_checks() -> None:
     unknown = [{"id": "sshd_max_sessions", "reason": "no root"}]
     controller = probed(passed=["forks_low", "forks_high"], unknown=unknown)
     data = document(model.build({}, {}, probed(passed=["even_etcd"]), controller))
@@ -133,7 +133,7 @@ def test_junit_and_the_summary_have_what_passed_of_no_host() -> None:
     ]
 
 
-def test_junit_has_a_suite_a_host_and_fails_only_what_blocks() -> None:
+def test_junit_has_one_suite_per_host_and_fails_only_blocking_checks() -> None:
     probes = {"a": probed(SLOW, DNS, passed=["swap_on"]), "b": probed(passed=["swap_on"])}
     root = ET.fromstring(xml(document(model.build(probes, {}))))
     assert [
@@ -149,13 +149,13 @@ def test_junit_has_a_suite_a_host_and_fails_only_what_blocks() -> None:
     )
 
 
-def test_junit_of_a_hostile_host_can_be_read() -> None:
+def test_junit_with_hostile_host_data_is_well_formed() -> None:
     root = ET.fromstring(xml(document(hostile())))
     assert [case.get("name") for case in root.iter("testcase")][:2] == ["swap_on", "memory_low"]
 
 
 class Elements(HTMLParser):
-    """Every element of a page by its name, and what it would load."""
+    """An HTML parser that collects tag names and the external resources that a page refers to."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -171,7 +171,7 @@ class Elements(HTMLParser):
         ]
 
 
-def test_nothing_that_a_host_says_is_markup() -> None:
+def test_host_data_is_escaped_in_html() -> None:
     text = page(document(hostile()))
     assert text.encode()
     found = Elements()
@@ -181,7 +181,7 @@ def test_nothing_that_a_host_says_is_markup() -> None:
     assert found.loads == []
 
 
-def test_the_page_says_it_all_without_script() -> None:
+def test_html_shows_findings_without_javascript() -> None:
     text = page(document(small()))
     assert "The prepare role fixes all remaining blocking findings" in text
     for said in (SLOW["message"], DNS["message"], DNS["fix"], "0 of 1 host without findings."):
@@ -199,7 +199,7 @@ def test_the_page_says_it_all_without_script() -> None:
         ("verify", (SLOW, SLOW), "2 problems to fix in the cluster"),
     ],
 )
-def test_the_headline_is_that_of_the_playbook(
+def test_html_headline_depends_on_the_playbook(
     report: str, problems: tuple[Problem, ...], said: str
 ) -> None:
     text = page(
@@ -213,12 +213,12 @@ def test_the_headline_is_that_of_the_playbook(
     )
     headline = text.partition("<h1>")[2].partition("</h1>")[0]
     assert headline.strip() == said
-    # Nothing is prepared after Kubespray.
+    # The verify report omits prepare, which runs only before Kubespray.
     for said in ("prepare fixes</span></li>", "</span> prepare fixes ", 'value="prepare"'):
         assert (said in text) == (report == "preflight")
 
 
-def test_files_are_for_their_owner_and_replace_the_old_ones(tmp_path: Path) -> None:
+def test_report_files_are_private_and_replace_the_old_ones(tmp_path: Path) -> None:
     folder = tmp_path / "deep" / "reports"
     written = files.write(small(), folder)
     assert written == {
@@ -236,14 +236,14 @@ def test_files_are_for_their_owner_and_replace_the_old_ones(tmp_path: Path) -> N
     assert json.loads(Path(written["json"]).read_text(encoding="utf-8"))["summary"]["ready"] == 1
 
 
-def test_what_cannot_be_written_leaves_nothing_behind(tmp_path: Path) -> None:
+def test_failed_write_leaves_no_files_behind(tmp_path: Path) -> None:
     (tmp_path / "preflight.json").mkdir()
     with pytest.raises(OSError, match=r"preflight\.json"):
         files.write(small(), tmp_path)
     assert [path.name for path in tmp_path.iterdir()] == ["preflight.json"]
 
 
-def test_kubespray_may_start_is_said_only_where_all_that_could_stop_it_is_known() -> None:
+def test_headline_approves_kubespray_only_if_all_blocking_checks_ran() -> None:
     def headline(versions: dict[str, str], *unknown: str) -> str:
         probe = probed(unknown=[{"id": name, "reason": "No root."} for name in unknown])
         text = page(document(model.build({"a": probe}, {}, run=model.Run(versions=versions))))
@@ -259,5 +259,5 @@ def test_kubespray_may_start_is_said_only_where_all_that_could_stop_it_is_known(
     assert headline(kubespray, "swap_on", "port_taken", "locale_missing") == (
         "No blocking findings, but 2 required checks could not run"
     )
-    # One that would only warn.
+    # An unknown check that could only warn does not change the headline.
     assert headline(kubespray, "locale_missing") == "Kubespray may start"

@@ -29,11 +29,11 @@ from preflight_sample import probed
         (["e\x1b[1m"], "e [1m"),
     ],
 )  # fmt: skip
-def test_names_are_compact(names: list[str], said: str) -> None:
+def test_host_names_are_compressed_into_ranges(names: list[str], said: str) -> None:
     assert compact(names, 3) == said
 
 
-def test_the_same_on_many_hosts_is_one_with_their_own_names_taken_out() -> None:
+def test_findings_that_differ_only_in_host_and_address_are_grouped() -> None:
     probes = {
         name: probed(block("x", f"{name} ({address}) is not n.", f"Rename {name}."))
         for name, address in (("n1", "10.0.0.1"), ("n10", "10.0.0.10"))
@@ -46,19 +46,19 @@ def test_the_same_on_many_hosts_is_one_with_their_own_names_taken_out() -> None:
     assert fixes == [Fix(1, "Rename HOST.", ("n1", "n10"))]
 
 
-def test_what_hosts_say_word_for_word_needs_no_placeholder() -> None:
+def test_identical_messages_get_no_placeholder() -> None:
     probes = {name: probed(warn("x", "a is a word", "Say a.")) for name in ("a", "b")}
     found, fixes = findings(model.build(probes, {}))
     assert [each.problem["message"] for each in found] == ["a is a word"]
     assert [fix.text for fix in fixes] == ["Say a."]
 
 
-def test_one_host_keeps_its_name() -> None:
+def test_finding_on_a_single_host_keeps_the_host_name() -> None:
     found, fixes = findings(model.build({"n1": probed(warn("x", "n1 is slow.", "See n1."))}, {}))
     assert (found[0].problem["message"], fixes[0].text) == ("n1 is slow.", "See n1.")
 
 
-def test_many_that_differ_in_numbers_are_one_and_few_are_not() -> None:
+def test_findings_that_differ_in_numbers_are_grouped_only_if_many() -> None:
     probes = {f"n{number}": probed(warn("x", f"{number}.5 s", "Wait.")) for number in range(5)}
     found, _fixes = findings(model.build(probes, {}))
     assert [(each.problem["message"], len(each.hosts)) for each in found] == [
@@ -68,7 +68,7 @@ def test_many_that_differ_in_numbers_are_one_and_few_are_not() -> None:
     assert len(findings(model.build(probes, {}))[0]) == 3
 
 
-def test_a_fix_that_names_other_numbers_stays_one_of_its_own_host() -> None:
+def test_fixes_that_differ_in_numbers_stay_separate_per_host() -> None:
     hosts = range(1, 6)
 
     def ufw(own: int) -> str:
@@ -93,7 +93,7 @@ def test_a_fix_that_names_other_numbers_stays_one_of_its_own_host() -> None:
         assert told[each.problem["fix"]] == each.hosts
 
 
-def test_of_what_prepare_fixes_nobody_needs_the_fix() -> None:
+def test_problems_fixed_by_prepare_list_no_manual_fix() -> None:
     probes = {
         f"n{number}": probed(block("sudo_slow", f"It takes {number} s.", f"Wait {number} s."))
         for number in range(5)

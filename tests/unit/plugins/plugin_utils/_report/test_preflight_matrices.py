@@ -16,7 +16,7 @@ def test_round_trips_of_few_hosts_are_shown_whole() -> None:
     )
 
 
-def test_of_many_hosts_those_of_etcd_and_the_control_plane_are_shown() -> None:
+def test_large_cluster_shows_only_etcd_and_control_plane_hosts() -> None:
     groups = [("etcd",), ("kube_control_plane", "kube_node")] + [("kube_node",)] * 20
     known = {f"n{number}": Known(each) for number, each in enumerate(groups)}
     (matrix,) = matrices([{"rtt_ms": {name: {"n0": 1.0, "n1": 2.0} for name in known}}], known)

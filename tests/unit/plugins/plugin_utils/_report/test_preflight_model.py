@@ -16,7 +16,7 @@ def rows(report: model.Report) -> list[tuple[str, str, str]]:
     return [(row.host, row.severity, row.problem["id"]) for row in report.rows]
 
 
-def test_what_prepare_fixes_does_not_block_but_only_where_it_does() -> None:
+def test_problem_does_not_block_on_hosts_where_prepare_fixes_it() -> None:
     report = model.build(
         {"a": probed(SLOW), "b": probed(SLOW)}, {"a": ["own_name_lookup"], "b": []}
     )
@@ -44,7 +44,7 @@ def test_a_warning_stays_a_warning_though_prepare_fixes_it() -> None:
         ({"problems": [{**SLOW, "severity": "error"}]}, "it returned nothing"),
     ],
 )
-def test_what_is_no_probe_is_a_row_that_blocks(result: object, said: str) -> None:
+def test_invalid_probe_result_becomes_a_blocking_row(result: object, said: str) -> None:
     report = model.build({"a": result}, {"a": None})
     assert [row.problem for row in report.rows] == [
         block(
@@ -61,7 +61,7 @@ def test_problems_of_the_inventory_are_rows_without_a_host() -> None:
     assert report.ready == ["a"]
 
 
-def test_what_lies_between_goes_to_its_hosts_and_the_rest_to_the_cluster() -> None:
+def test_cross_host_findings_go_to_their_host_or_else_the_cluster() -> None:
     between = {
         "hosts": {
             "a": {"problems": [SLOW], "unknown": [{"id": "mtu_path", "reason": "no answer"}]},
@@ -81,7 +81,9 @@ def test_what_lies_between_goes_to_its_hosts_and_the_rest_to_the_cluster() -> No
 
 
 @pytest.mark.parametrize(("result", "failed"), [({"skipped": True}, False), ({"msg": "no"}, True)])
-def test_a_check_between_hosts_that_did_not_run(result: dict[str, Any], failed: bool) -> None:
+def test_failed_cross_host_check_blocks_and_a_skipped_one_does_not(
+    result: dict[str, Any], failed: bool
+) -> None:
     report = model.build({"a": probed()}, {}, between=[result])
     wanted = block(
         "between_failed",
@@ -91,13 +93,13 @@ def test_a_check_between_hosts_that_did_not_run(result: dict[str, Any], failed: 
     assert [row.problem for row in report.rows] == ([wanted] if failed else [])
 
 
-def test_levels_count_everywhere() -> None:
+def test_levels_apply_to_hosts_inventory_and_control_node() -> None:
     run = model.Run(levels={"sudo_slow": "warn", "hostname_not_in_hosts": "off"})
     report = model.build({"a": probed(SLOW, DNS)}, {}, probed(SLOW), probed(DNS), run=run)
     assert rows(report) == [("(inventory)", "warn", "sudo_slow"), ("a", "warn", "sudo_slow")]
 
 
-def test_a_hosts_own_levels_count_for_it_and_the_first_ones_for_all_that_is_of_no_host() -> None:
+def test_host_levels_apply_per_host_and_run_levels_elsewhere() -> None:
     run = model.Run(
         levels={"sudo_slow": "off"},
         host_levels={
@@ -107,7 +109,7 @@ def test_a_hosts_own_levels_count_for_it_and_the_first_ones_for_all_that_is_of_n
             "d": {"sudo_slow": "warn"},
         },
     )
-    # a's own were applied by node_probe; of c the check between hosts says more.
+    # node_probe has already applied a's levels. The cross-host check adds a problem for c.
     probes = {
         "a": probed(not_applicable=[{"id": "sudo_slow", "reason": "switched off by k8n_checks"}]),
         "b": probed(SLOW),
@@ -123,7 +125,7 @@ def test_a_hosts_own_levels_count_for_it_and_the_first_ones_for_all_that_is_of_n
     assert report.own_levels == [({}, ["b"]), ({"sudo_slow": "warn"}, ["c", "d"])]
 
 
-def test_what_passed_and_is_unknown_of_no_host_counts_too() -> None:
+def test_control_node_and_inventory_keep_passed_and_unknown_checks() -> None:
     unknown = [{"id": "sshd_max_sessions", "reason": "no root"}]
     controller = probed(passed=["forks_low"], unknown=unknown, not_applicable=[{"id": "x"}])
     report = model.build({}, {}, probed(passed=["even_etcd"]), controller)
@@ -135,7 +137,7 @@ def test_what_passed_and_is_unknown_of_no_host_counts_too() -> None:
     assert report.others[0].judged.skipped == [Skipped("x", "")]
 
 
-def test_a_check_of_the_controller_or_the_inventory_that_did_not_run() -> None:
+def test_failed_control_node_or_inventory_check_blocks() -> None:
     failed = {"failed": True, "msg": "The etcd members are none."}
     report = model.build({}, {}, failed, {})
     assert [row.problem for row in report.rows] == [
@@ -152,7 +154,7 @@ def test_a_check_of_the_controller_or_the_inventory_that_did_not_run() -> None:
     ]
 
 
-def test_only_what_was_measured_is_kept() -> None:
+def test_only_measurements_are_kept_from_a_probe_result() -> None:
     probe = probed(SLOW, host={"memory": 5}, invocation={"proxies": "secret"}, sudo=None)
     report = model.build({"a": probe}, {})
     assert report.hosts[0].measured == {"host": {"memory": 5}}

@@ -33,14 +33,14 @@ def test_the_worst_host_comes_first_and_its_rows_stay_together() -> None:
     )
 
 
-def test_all_well_is_short() -> None:
+def test_report_without_findings_is_short() -> None:
     report = model.build(
         {"a": probed(passed=["swap_on", "sudo_slow"]), "b": probed(passed=["swap_on"])}, {}
     )
     assert table(report, 80) == ("PREFLIGHT: 2 of 2 hosts without findings.\nChecks: 3 passed.")
 
 
-def test_what_prepare_fixes_has_no_fix_of_its_own() -> None:
+def test_problem_fixed_by_prepare_has_no_numbered_fix() -> None:
     report = model.build({"a": probed(SLOW)}, {"a": ["own_name_lookup"]})
     assert table(report, 80) == (
         "PREFLIGHT: 0 of 1 host without findings. Found: 1 that prepare fixes.\n"
@@ -50,7 +50,7 @@ def test_what_prepare_fixes_has_no_fix_of_its_own() -> None:
     )
 
 
-def test_what_did_not_pass_and_is_no_problem_is_said() -> None:
+def test_unknown_and_disabled_checks_and_excluded_hosts_are_listed() -> None:
     run = model.Run(levels={"swap_on": "off", "zone_loss": "block"}, left_out=("n7", "n8"))
     probe = probed(
         passed=["swap_on"],
@@ -69,7 +69,7 @@ def test_what_did_not_pass_and_is_no_problem_is_said() -> None:
     )
 
 
-def test_levels_that_only_some_hosts_have_are_said_with_them() -> None:
+def test_host_specific_levels_are_listed_with_their_hosts() -> None:
     own = {"a": {"swap_on": "off", "memory_low": "warn"}, "b": {}, "c": {"zone_loss": "block"}}
     run = model.Run(levels={"zone_loss": "block"}, host_levels=own)
     text = table(model.build(dict.fromkeys("abc", probed()), {}, run=run), 100)
@@ -89,7 +89,7 @@ def test_levels_that_only_some_hosts_have_are_said_with_them() -> None:
             "8,958 of 8,958 tested ports are open across 4,479 of 249,500 pairs of hosts: all control plane and etcd "
             "hosts with each other, and each of 497 workers with 3 of those and 3 workers.",
         ),
-        # Nothing of which could be a sample: the missing pairs are those of hosts that are unknown themselves.
+        # Without workers there is no sampling: the missing pairs involve hosts that could not be tested.
         (
             {**peers(3), "sample": {**peers(3)["sample"], "pairs": 2}},
             "12 of 12 tested ports are open across 2 of 6 pairs of hosts.",
@@ -102,13 +102,13 @@ def test_levels_that_only_some_hosts_have_are_said_with_them() -> None:
         ({"skipped": True}, ""),
     ],
 )
-def test_how_much_was_measured_between_hosts_is_one_line(result: dict[str, Any], said: str) -> None:
+def test_network_test_coverage_is_one_line(result: dict[str, Any], said: str) -> None:
     run = model.Run(between=measured([{"hosts": {}}, result]))
     text = table(model.build({"a": probed()}, {}, between=[result], run=run), 300)
     assert text.split("\n")[1:] == ([f"Between hosts: {said}"] if said else [])
 
 
-def test_what_a_host_sent_cannot_steer_the_terminal() -> None:
+def test_host_data_cannot_inject_terminal_control_characters() -> None:
     evil = block("x", "\x1b[2Jgone\r\n\x07", "no\tway")
     text = table(model.build({"a": probed(evil)}, {}), 80)
     assert "block      1  x:  [2Jgone" in text
@@ -116,7 +116,7 @@ def test_what_a_host_sent_cannot_steer_the_terminal() -> None:
         assert all(char.isprintable() for line in each.split("\n") for char in line)
 
 
-def test_no_line_is_wider_than_asked_for_and_long_names_are_whole() -> None:
+def test_lines_fit_the_width_and_long_names_are_not_truncated() -> None:
     name = "a-very-long-name-of-a-host.in.a.long.domain.example.org"
     problem = block("sudo_slow", "word " * 60, "fix " * 40)
     text = table(model.build({name: probed(problem)}, {}), 80)
@@ -124,14 +124,14 @@ def test_no_line_is_wider_than_asked_for_and_long_names_are_whole() -> None:
     assert "".join(line[:24].strip() for line in text.split("\n")[3:6]) == name
 
 
-def test_hundreds_of_hosts_are_a_screen() -> None:
+def test_report_of_hundreds_of_hosts_fits_one_screen() -> None:
     text = table(large(500, 90), 80)
     assert text.startswith("PREFLIGHT: 428 of 500 hosts without findings. Found: 72 warnings.")
     assert len(text.split("\n")) < 40
     assert max(len(line) for line in text.split("\n")) <= 80
 
 
-def test_a_terminal_gets_a_hundred_findings_and_how_many_more_there_are() -> None:
+def test_output_is_capped_at_a_hundred_findings() -> None:
     words = ["".join(chr(97 + int(digit)) for digit in str(number)) for number in range(150)]
     probes = {"a": probed(*(warn("x", f"Found {word}.", f"Fix {word}.") for word in words))}
     text = table(model.build(probes, {}), 80)
@@ -144,7 +144,7 @@ def test_problems_of_the_controller_come_before_the_inventorys() -> None:
     assert [line.split()[0] for line in lines[3:5]] == ["(controller)", "(inventory)"]
 
 
-def test_the_second_report_of_a_run_says_what_has_changed_and_what_is_left() -> None:
+def test_second_report_shows_resolved_and_remaining_findings() -> None:
     mount = block("mount_noexec", "/var is noexec.", "Mount it otherwise.")
     first = model.build(
         {"a": probed(SLOW, DNS), "b": probed(DNS, mount)}, {"a": ["own_name_lookup"]}
@@ -174,14 +174,14 @@ def test_the_second_report_of_a_run_says_what_has_changed_and_what_is_left() -> 
     assert "Since the first preflight" not in table(second, 100, [])
 
 
-def test_what_nobody_could_look_at_again_is_not_said_to_be_gone() -> None:
+def test_finding_that_could_not_be_rechecked_is_not_reported_as_gone() -> None:
     before = [(host, "sudo_slow") for host in "abc"]
     unknown = [{"id": "sudo_slow", "reason": "No root."}]
     second = model.build(
         {
             "a": probed(passed=["sudo_slow"]),
             "b": probed(passed=["swap_on"], unknown=unknown),
-            # As preflight_report has it of a host that prepare could not do.
+            # preflight_report produces this result for a host on which prepare failed.
             "c": {"msg": "this host failed earlier in this run."},
         },
         {},
@@ -192,7 +192,7 @@ def test_what_nobody_could_look_at_again_is_not_said_to_be_gone() -> None:
     )
 
 
-def test_the_headline_counts_what_is_unknown_and_says_why() -> None:
+def test_headline_counts_unknown_checks_and_gives_the_main_reason() -> None:
     unknown = [{"id": name, "reason": "No root."} for name in ("x", "y")]
     one = model.build({"a": probed(unknown=unknown)}, {})
     assert table(one, 200).splitlines()[0] == (
