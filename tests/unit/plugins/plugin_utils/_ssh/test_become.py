@@ -26,7 +26,7 @@ def _no_password_in_the_environment(monkeypatch):
         monkeypatch.delenv(name, raising=False)
 
 
-def test_none():
+def test_missing_or_empty_password_is_none():
     assert find() is None
     assert find(prompted="") is None
     assert find(variables={"ansible_become_password": ""}) is None
@@ -35,7 +35,7 @@ def test_none():
 @pytest.mark.parametrize(
     "name", ["ansible_become_password", "ansible_become_pass", "ansible_sudo_pass"]
 )
-def test_from_a_variable(name):
+def test_password_is_read_from_a_variable(name):
     assert find(variables={name: "secret"}) == "secret"
 
 
@@ -45,27 +45,27 @@ def test_variables_are_templated():
     assert find(variables=variables, template={"{{ vault }}": "secret"}.get) == "secret"
 
 
-def test_a_number_is_a_text():
+def test_numeric_password_becomes_a_string():
     assert find(variables={"ansible_become_password": 1234}) == "1234"
 
 
-def test_from_the_prompt():
+def test_password_is_read_from_the_prompt():
     assert find(prompted="secret") == "secret"
 
 
 @pytest.mark.parametrize("name", ["ANSIBLE_BECOME_PASS", "ANSIBLE_SUDO_PASS"])
-def test_from_the_environment(monkeypatch, name):
+def test_password_is_read_from_the_environment(monkeypatch, name):
     monkeypatch.setenv(name, "secret")
 
     assert find() == "secret"
 
 
 @pytest.mark.parametrize("method", ["su", "community.general.doas"])
-def test_the_password_of_another_method_is_not_for_sudo(method):
+def test_password_of_another_become_method_is_not_used_for_sudo(method):
     assert find(method=method, variables={"ansible_become_password": "root's"}) is None
 
 
-def test_sudo_under_its_full_name():
+def test_fully_qualified_sudo_method_is_recognised():
     variables = {"ansible_become_password": "secret"}
 
     assert find(method="ansible.builtin.sudo", variables=variables) == "secret"
@@ -80,13 +80,13 @@ class Become:
         return {"become_pass": self.password, "become_exe": None, "become_flags": "-H -S -n"}[name]
 
 
-def test_from_the_plugin_of_the_task():
+def test_password_of_the_tasks_become_plugin_takes_precedence():
     assert find(active=Become("sudo", "secret"), variables={"ansible_sudo_pass": "no"}) == "secret"
     assert find(active=Become("sudo", None)) is None
     assert find(active=Become("su", "root's")) is None
 
 
-def test_a_secret_does_not_show():
+def test_secret_is_masked_in_repr_but_not_in_json():
     secret = Secret("hunter2")
 
     assert repr({"password": secret}) == "{'password': '********'}"
@@ -98,7 +98,7 @@ def command(**variables):
     return sudo_way(None, "sudo", None, variables, lambda value: value).command
 
 
-def test_the_command_is_the_one_that_ansible_runs_but_that_it_may_ask():
+def test_sudo_command_matches_ansibles_without_the_non_interactive_flag():
     assert command() == ["sudo", "-H", "-S"]
     assert command(ansible_become_exe="sudo.ws") == ["sudo.ws", "-H", "-S"]
     assert command(ansible_become_exe="/opt/my sudo/sudo") == ["/opt/my", "sudo/sudo", "-H", "-S"]
@@ -112,7 +112,7 @@ def test_the_command_is_the_one_that_ansible_runs_but_that_it_may_ask():
     ]
 
 
-def test_whether_ansible_knows_the_prompt_of_sudo_rs_is_asked_of_ansible(monkeypatch):
+def test_sudo_rs_prompt_support_is_detected_from_ansibles_plugin(monkeypatch):
     def answers(known):
         monkeypatch.setattr(
             become_loader.get("sudo").__class__,
@@ -128,7 +128,7 @@ def test_whether_ansible_knows_the_prompt_of_sudo_rs_is_asked_of_ansible(monkeyp
 @pytest.mark.parametrize(
     ("variables", "remote_user", "uid", "root"),
     [
-        # ssh takes the local login where nobody names another.
+        # ssh uses the local user name if no user is configured.
         ({}, None, 0, True),
         ({}, None, 1000, False),
         ({}, "root", 1000, True),
@@ -139,5 +139,7 @@ def test_whether_ansible_knows_the_prompt_of_sudo_rs_is_asked_of_ansible(monkeyp
         ({"ansible_connection": "local", "ansible_user": "admin"}, None, 0, True),
     ],
 )
-def test_who_logs_in_as_root(variables, remote_user, uid, root):
+def test_root_login_is_derived_from_variables_remote_user_and_uid(
+    variables, remote_user, uid, root
+):
     assert logs_in_as_root(variables, remote_user, uid) is root

@@ -38,7 +38,7 @@ class Connection:
 
 
 class Shell:
-    """Runs echo, each command taking a tenth of a second by the clock it is given."""
+    """A fake shell that runs echo. Each command advances a mocked clock by 0.125 s."""
 
     def __init__(self, monkeypatch, stdout=None, rc=0):
         self.now = 100.0
@@ -55,11 +55,11 @@ class Shell:
 
 
 def halves(_connection, samples):
-    """Through a channel that takes half a second for each."""
+    """Fake a channel measurement in which every round trip takes half a second."""
     return [0.5] * samples
 
 
-def test_through_a_channel(monkeypatch):
+def test_round_trips_are_measured_through_a_channel(monkeypatch):
     connection, shell = Connection("ssh"), Shell(monkeypatch)
 
     measured = measure(connection, shell, 4, True, halves)
@@ -70,7 +70,7 @@ def test_through_a_channel(monkeypatch):
 
 
 @pytest.mark.parametrize("transport", ["ssh", "paramiko_ssh"])
-def test_by_commands(monkeypatch, transport):
+def test_whole_commands_are_timed_if_there_is_no_channel(monkeypatch, transport):
     connection, shell = Connection(transport), Shell(monkeypatch)
     monkeypatch.setattr(_connection, "channel_command", lambda _connection: None)
 
@@ -80,7 +80,7 @@ def test_by_commands(monkeypatch, transport):
     assert len(shell.commands) == 4
 
 
-def test_a_channel_that_breaks_is_replaced_by_commands(monkeypatch):
+def test_broken_channel_falls_back_to_timing_commands(monkeypatch):
     monkeypatch.setattr(_connection, "channel_command", lambda _connection: [b"false"])
 
     measured = measure(Connection("ssh"), Shell(monkeypatch), 2, True, through_channel)
@@ -88,7 +88,7 @@ def test_a_channel_that_breaks_is_replaced_by_commands(monkeypatch):
     assert (measured.method, len(measured.round_trips)) == ("command", 2)
 
 
-def test_local(monkeypatch):
+def test_local_connection_is_not_measured(monkeypatch):
     connection = Connection("local", timeout=None)
 
     measured = measure(connection, Shell(monkeypatch), 3, True, through_channel)
@@ -117,7 +117,7 @@ def test_without_an_open_connection_the_new_one_is_measured(monkeypatch):
     assert connection.resets == 0
 
 
-def test_an_open_connection_with_a_broken_shell(monkeypatch):
+def test_broken_shell_is_detected_on_an_open_connection(monkeypatch):
     monkeypatch.setattr(_connection, "is_open", lambda _connection: True)
     monkeypatch.setattr(_connection, "channel_command", lambda _connection: [b"false"])
 
@@ -131,7 +131,7 @@ def test_an_open_connection_with_a_broken_shell(monkeypatch):
         )
 
 
-def test_another_plugin_may_have_had_its_connection_open(monkeypatch):
+def test_connect_time_is_unknown_for_other_plugins_without_a_reset(monkeypatch):
     connection = Connection("paramiko_ssh")
 
     measured = measure(connection, Shell(monkeypatch), 2, False, through_channel)
@@ -141,7 +141,7 @@ def test_another_plugin_may_have_had_its_connection_open(monkeypatch):
 
 
 @pytest.mark.parametrize("transport", ["ssh", "local"])
-def test_a_shell_that_runs_nothing(monkeypatch, transport):
+def test_shell_that_refuses_commands_blocks(monkeypatch, transport):
     shell = Shell(monkeypatch, stdout="This account is currently not available.\n", rc=1)
 
     with pytest.raises(ShellError) as caught:
@@ -160,12 +160,12 @@ def test_a_shell_that_runs_nothing(monkeypatch, transport):
     )
 
 
-def test_a_shell_that_says_nothing(monkeypatch):
+def test_shell_without_output_is_reported_with_its_exit_status(monkeypatch):
     with pytest.raises(ShellError, match="it gave no output and exited with status 7"):
         measure(Connection("ssh"), Shell(monkeypatch, stdout="", rc=7), 3, True, through_channel)
 
 
-def test_an_expired_password():
+def test_expired_password_fix_suggests_passwd():
     said = (
         "You are required to change your password immediately. WARNING: Your password has expired."
     )
@@ -174,7 +174,7 @@ def test_an_expired_password():
     assert ShellError(said).as_problem("server")["fix"] == fix
 
 
-def test_an_unknown_login():
+def test_message_omits_an_unknown_user_name():
     message = ShellError("no").as_problem(None)["message"]
 
     assert message == "The SSH user can log in, but its shell does not run commands: no."
@@ -188,7 +188,7 @@ def test_an_unknown_login():
         (Connection("docker", None), (None, None, None)),
     ],
 )
-def test_timeouts(connection, timeouts):
+def test_timeouts_are_read_from_the_connection_plugin(connection, timeouts):
     assert timeouts_of(connection) == timeouts
 
 
@@ -201,7 +201,7 @@ def test_timeouts(connection, timeouts):
         (None, (30, "default"), "a variable of the host"),
     ],
 )
-def test_the_origin_behind_the_play_context(monkeypatch, cli, default, origin):
+def test_real_origin_of_a_play_context_timeout_is_found(monkeypatch, cli, default, origin):
     monkeypatch.setattr("ansible.context.CLIARGS", {"timeout": cli})
     monkeypatch.setattr(C.config, "get_config_value_and_origin", lambda name: default)
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""node_probe's code through a channel, whose other end is a process of this machine here."""
+"""Tests that send node_probe's code through a channel, with a local process in place of the host."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ REQUEST: dict[str, Any] = {
 
 
 def login_shell(remote: str) -> list[bytes]:
-    """Runs a command as an sshd does."""
+    """Return the argv that runs a remote command through a shell, as sshd does."""
     return [b"/bin/sh", b"-c", remote.encode()]
 
 
@@ -44,7 +44,9 @@ SHELL = ShellModule()
     ("greeting", "environment"),
     [("", {}), ("echo Welcome, and k8n-cluster-python; ", {"LC_ALL": "C", "X": "a 'b"})],
 )
-def test_round_trips_and_what_was_found(greeting: str, environment: dict[str, str]) -> None:
+def test_channel_returns_round_trips_and_probe_results(
+    greeting: str, environment: dict[str, str]
+) -> None:
     prefix = SHELL.env_prefix(**environment)
 
     piped = pipe(greeting + program.remote_command(sys.executable, "", prefix))
@@ -53,11 +55,11 @@ def test_round_trips_and_what_was_found(greeting: str, environment: dict[str, st
     assert all(0 < seconds < 5 for seconds in piped.round_trips)
     assert piped.found["measured"]["hostname"]["names"]["kernel"] == os.uname().nodename
     assert (piped.python, piped.found["python"]["path"]) == (sys.executable, sys.executable)
-    # The process that collects has all its code, too.
+    # The collector process received all of its code too.
     assert piped.found["answer"]["failed"] == {}
 
 
-def test_the_environment_of_the_task(tmp_path: Path) -> None:
+def test_task_environment_reaches_the_remote_python(tmp_path: Path) -> None:
     python = tmp_path / "python"
     python.write_text(f'#!/bin/sh\necho "$X" > {tmp_path}/heard\n')
     python.chmod(0o755)
@@ -68,7 +70,7 @@ def test_the_environment_of_the_task(tmp_path: Path) -> None:
     assert (tmp_path / "heard").read_text() == "a 'b\n"
 
 
-def test_a_python_that_is_looked_for() -> None:
+def test_python_is_discovered_if_no_path_is_given() -> None:
     search = f"command -v /no/python3 || command -v {shlex.quote(sys.executable)}"
 
     assert pipe(program.remote_command(None, search, "")).python == sys.executable
@@ -77,7 +79,7 @@ def test_a_python_that_is_looked_for() -> None:
 MARK = "echo k8n-cluster-python /usr/bin/python3; "
 SAY = f"printf {shlex.quote(TOKEN.decode())}; sleep 0.5; "
 ECHO = f"{MARK}sleep 0.5; {SAY}"
-# Says no more, but listens: what is sent to a shell that has ended breaks a pipe, now or later.
+# Close stdout but keep reading stdin. Writing to a shell that has exited would break the pipe at a random time.
 HEARS = "; exec >&-; cat > /dev/null"
 
 
@@ -107,9 +109,9 @@ HEARS = "; exec >&-; cat > /dev/null"
         (ECHO + """echo '{"measured": 1}'""" + HEARS, "the response has an unexpected format"),
     ],
 )
-def test_anything_else_is_an_error(remote: str, reason: str) -> None:
+def test_unexpected_channel_output_is_an_error(remote: str, reason: str) -> None:
     with pytest.raises(ChannelError) as raised:
-        # Only where nothing comes is the end of the time waited for; a busy machine takes longer for the rest.
+        # Only the no-response case waits for its timeout. The others get a long one, for busy machines.
         pipe(remote, samples=0, seconds=2.0 if reason.startswith("no response") else 60.0)
 
     assert str(raised.value) == reason
@@ -123,7 +125,7 @@ def test_sending_to_a_host_that_does_not_read_times_out(monkeypatch):
         stalled.send(bytes(2**21))
 
 
-def test_nothing_of_it_is_in_an_argument_or_on_the_disk(tmp_path: Path) -> None:
+def test_probe_code_is_neither_in_argv_nor_written_to_disk(tmp_path: Path) -> None:
     remote = program.remote_command("/usr/bin/python3", "", "")
 
     assert len(remote) < 200

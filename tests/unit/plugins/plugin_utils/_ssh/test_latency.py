@@ -30,7 +30,7 @@ def problems_of(measured):
 
 
 class Echo:
-    """The other end of a channel: gives back what it got, in the pieces it is told."""
+    """A fake remote end of a channel that echoes its input in chunks of up to seven bytes."""
 
     def __init__(self, before=b"", spoil=None):
         self.pending = before
@@ -56,14 +56,14 @@ def test_ping_pong_times_each_round_trip():
     assert echo.sent[1:] == [b"a", b"b", b"c"]
 
 
-def test_ping_pong_trusts_no_other_answer():
+def test_ping_pong_rejects_a_wrong_echo():
     echo = Echo(spoil=b"?")
 
     with pytest.raises(ChannelError, match=r"b'b' was sent and b'\?' came back"):
         ping_pong(echo.send, echo.receive, 3, lambda: 0.0)
 
 
-def test_ping_pong_where_nobody_may_greet_first():
+def test_strict_ping_pong_rejects_a_login_banner():
     parts = [b"Welcome\n", b"k8n-cluster-echo\n"]
 
     assert ping_pong(lambda data: None, lambda: parts.pop(0), 0, lambda: 0.0) == []
@@ -73,12 +73,12 @@ def test_ping_pong_where_nobody_may_greet_first():
         ping_pong(lambda data: None, lambda: parts.pop(0), 0, lambda: 0.0, strict=True)
 
 
-def test_ping_pong_without_an_answer():
+def test_ping_pong_fails_without_an_answer():
     with pytest.raises(ChannelError, match="nothing there"):
         ping_pong(lambda data: None, Echo().receive, 3, lambda: 0.0)
 
 
-def test_spread():
+def test_spread_gives_min_median_p95_and_max_in_milliseconds():
     assert spread([0.001 * number for number in range(1, 22)]) == {
         "min": 1.0,
         "median": 11.0,
@@ -94,11 +94,11 @@ def test_spread_of_one_sample():
 @pytest.mark.parametrize(
     ("connect", "timeout"), [(0.0, 30), (3.0, 30), (3.01, 40), (7.4, 80), (16.2, 170)]
 )
-def test_recommended_timeout(connect, timeout):
+def test_recommended_timeout_scales_with_the_connect_time(connect, timeout):
     assert recommended_timeout(connect) == timeout
 
 
-def test_all_is_well():
+def test_fast_connection_passes():
     values, problems = judge(ssh(round_trips=[0.0004, 0.0006]), 5.0, 300.0)
 
     assert problems == []
@@ -114,7 +114,7 @@ def test_all_is_well():
     }
 
 
-def test_local():
+def test_local_connection_passes_without_measurements():
     values, problems = judge(LOCAL, 0.001, 0.001)
 
     assert problems == []
@@ -130,7 +130,7 @@ def test_local():
     }
 
 
-def test_slow_connect():
+def test_slow_connect_warns():
     timeouts = Timeouts(60.0, "/etc/ansible/ansible.cfg", 62.0)
 
     assert problems_of(ssh(connect=16.2, timeouts=timeouts)) == [
@@ -145,7 +145,7 @@ def test_slow_connect():
     ]
 
 
-def test_high_rtt():
+def test_high_round_trip_time_warns():
     assert problems_of(ssh(round_trips=[0.3017] * 10)) == [
         {
             "id": "ssh_high_rtt",
@@ -158,7 +158,7 @@ def test_high_rtt():
     ]
 
 
-def test_whole_commands_are_no_round_trips():
+def test_whole_command_times_do_not_trigger_the_round_trip_warning():
     assert problems_of(ssh(round_trips=[0.4] * 10, method="command")) == []
 
 
@@ -176,13 +176,13 @@ def test_a_single_late_round_trip_is_no_problem():
         (4.0, None, False),
     ],
 )
-def test_timeout_short(connect, timeout, short):
+def test_timeout_below_three_times_the_connect_time_warns(connect, timeout, short):
     found = problems_of(ssh(connect=connect, timeouts=Timeouts(timeout, "default", None)))
 
     assert [problem["id"] for problem in found] == (["ssh_timeout_short"] if short else [])
 
 
-def test_the_timeout_is_changed_where_it_was_set():
+def test_timeout_fix_refers_to_where_the_value_was_set():
     given = Timeouts(10.0, "env: ANSIBLE_TIMEOUT", None)
     assert problems_of(ssh(connect=4.25, timeouts=given))[0]["fix"] == (
         "Set the environment variable ANSIBLE_TIMEOUT to 50, or run with --timeout=50.\n"
@@ -191,7 +191,7 @@ def test_the_timeout_is_changed_where_it_was_set():
     )
 
 
-def test_the_text_of_timeout_short():
+def test_short_timeout_warning_has_message_and_fix():
     assert problems_of(ssh(connect=4.25))[0] == {
         "id": "ssh_timeout_short",
         "severity": "warn",

@@ -60,7 +60,7 @@ ZIP = "    zip_data='" + "UEsDBBQAAAAIAAEOd11zbilzYwAAAHkAAAATAAAAYW5z" * 5000 +
         ),
     ],
 )
-def test_no_python(result, message):
+def test_missing_python_is_recognised(result, message):
     assert module_failure(result) == problem_of(
         "python_missing", "block", f"Ansible cannot find Python on this host: {message}.", INSTALL
     )
@@ -97,7 +97,7 @@ def test_no_python(result, message):
         ),
     ],
 )
-def test_old_python(result, message):
+def test_outdated_python_is_recognised(result, message):
     started = time.process_time()
 
     assert module_failure(result) == problem_of(
@@ -136,7 +136,7 @@ def test_old_python(result, message):
         ({"module_stdout": "\x00\x1b[31m\x07" * 3 + "bad", "msg": ""}, "[31m" * 3 + "bad"),
     ],
 )
-def test_anything_else(result, said):
+def test_other_module_failures_are_probe_failed(result, said):
     assert module_failure(result) == problem_of(
         "probe_failed", "block", f"Ansible's modules do not run on this host: {said}.", PING
     )
@@ -149,7 +149,7 @@ def test_anything_else(result, said):
         "FileNotFoundError: [Errno 2] No usable temporary directory found in ['/tmp', '/home/server']",
     ],
 )
-def test_no_room(said):
+def test_full_or_unusable_temporary_directory_has_its_own_fix(said):
     assert module_failure(
         {"module_stdout": "", "module_stderr": f"Traceback\n{said}\n"}
     ) == problem_of(
@@ -181,7 +181,7 @@ def test_no_room(said):
         ),
     ],
 )
-def test_no_place_for_ansibles_files(tail, said):
+def test_failure_to_create_remote_tmp_is_recognised(tail, said):
     text = (
         "Failed to create temporary directory. In some cases, you may have been able to "
         "authenticate and did not have permissions on the target directory. Failed command was: "
@@ -204,10 +204,10 @@ def test_no_place_for_ansibles_files(tail, said):
     )
 
 
-def test_another_connection_error():
+def test_other_connection_error_is_not_a_remote_tmp_failure():
     assert no_tmpdir("Failed to connect to the host via ssh: Connection refused") is None
 
 
 @pytest.mark.parametrize(("text", "line"), [("a.\nb.\n\n", "b"), ("", ""), (" \n\t", "")])
-def test_one_line(text, line):
+def test_one_line_returns_the_last_non_empty_line(text, line):
     assert one_line(text) == line

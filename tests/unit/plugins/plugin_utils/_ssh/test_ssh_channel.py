@@ -26,7 +26,7 @@ class PlayContext:
 
 
 class Connection:
-    """As ansible-core's ssh plugin: sshpass in front up to 2.18, and its pipe."""
+    """A stand-in for ansible-core's ssh plugin, which up to 2.18 prepends sshpass and opens a pipe for it."""
 
     _play_context = PlayContext()
     host = ""
@@ -58,12 +58,12 @@ class Connection:
 CAT = [b"ssh", b"-o", b"User=server", b"-T", b"-o", b"BatchMode=yes", b"10.10.1.2", b"exec cat"]
 
 
-def test_with_a_key():
+def test_channel_command_with_key_authentication():
     assert channel_command(Connection()) == CAT
 
 
 @pytest.mark.parametrize("sshpass", [True, False])
-def test_with_a_password_and_an_open_connection(monkeypatch, sshpass):
+def test_password_login_reuses_the_open_connection_without_sshpass(monkeypatch, sshpass):
     checked = []
 
     def is_open(command):
@@ -82,12 +82,12 @@ def test_with_a_password_and_an_open_connection(monkeypatch, sshpass):
 
 
 @pytest.mark.parametrize("executable", ["false", "/nowhere/ssh"])
-def test_with_a_password_and_no_open_connection(executable):
+def test_password_login_has_no_channel_without_an_open_connection(executable):
     assert channel_command(Connection(password="secret", executable=executable)) is None
 
 
 @pytest.mark.parametrize("quoted", ['ControlPath="%s"', "ControlPath=%s"])
-def test_whether_a_connection_is_open_is_seen_by_its_socket(tmp_path, monkeypatch, quoted):
+def test_open_connection_is_detected_by_its_control_socket(tmp_path, monkeypatch, quoted):
     monkeypatch.setattr(_ssh_channel, "_is_open", None)
     path = str(tmp_path / "master")
     connection = Connection()
@@ -98,12 +98,12 @@ def test_whether_a_connection_is_open_is_seen_by_its_socket(tmp_path, monkeypatc
         master.bind(path)
         master.listen()
         assert is_open(connection)
-    # The socket is still there, and nobody behind it.
+    # The socket file still exists, but no process listens on it.
     assert not is_open(connection)
 
 
 @pytest.mark.parametrize("own", [[], [b"-o", b"ControlPath=/run/%C"]])
-def test_ssh_itself_is_asked_where_only_it_knows_the_socket(monkeypatch, own):
+def test_ssh_is_queried_if_the_control_socket_path_is_unknown(monkeypatch, own):
     monkeypatch.setattr(_ssh_channel, "_is_open", lambda command: command[-2:])
     connection = Connection()
     connection.own = own
@@ -111,7 +111,7 @@ def test_ssh_itself_is_asked_where_only_it_knows_the_socket(monkeypatch, own):
     assert is_open(connection) == [b"check", b"10.10.1.2"]
 
 
-def test_bytes_go_to_and_fro():
+def test_channel_sends_and_receives_bytes():
     with Channel([b"cat"]) as channel:
         assert len(ping_pong(channel.send, channel.receive, 5, time.perf_counter)) == 5
         process = channel._process
@@ -127,7 +127,7 @@ def test_bytes_go_to_and_fro():
         ([b"sleep", b"60"], 0.3, "no response was received on the channel"),
     ],
 )
-def test_a_channel_that_carries_nothing(monkeypatch, command, seconds, text):
+def test_closed_missing_or_unresponsive_channel_is_an_error(monkeypatch, command, seconds, text):
     monkeypatch.setattr(_ssh_channel, "_OPEN_SECONDS", seconds)
     monkeypatch.setattr(_ssh_channel, "_END_SECONDS", 0.3)
     started = time.monotonic()
@@ -138,7 +138,7 @@ def test_a_channel_that_carries_nothing(monkeypatch, command, seconds, text):
     assert time.monotonic() - started < 25
 
 
-def test_an_answer_that_stays_away(monkeypatch):
+def test_missing_later_response_is_an_error(monkeypatch):
     with Channel([b"head", b"-n", b"1"]) as channel:
         channel.send(b"hello\n")
         assert channel.receive() == b"hello\n"

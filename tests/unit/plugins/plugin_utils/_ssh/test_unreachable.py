@@ -173,19 +173,19 @@ VERBOSE = (
         ),
     ],
 )
-def test_unreachable(text, line, fix):
+def test_each_ssh_error_has_its_message_and_fix(text, line, fix):
     assert unreachable(text, "n1", "server") == problem_of(
         "unreachable", "block", f"Ansible cannot connect to server@n1: {line}.", fix
     )
 
 
-def test_without_a_user():
+def test_message_omits_an_unknown_user():
     message = unreachable("Boom", "n1")["message"]
 
     assert message == "Ansible cannot connect to n1: Boom."
 
 
-def test_a_private_key_file_that_is_not_there():
+def test_missing_private_key_is_mentioned_only_for_a_denied_login():
     text = VIA + "server@n1: Permission denied (publickey)."
 
     assert unreachable(text, "n1", "server", missing_key="~/nope")["message"] == (
@@ -195,13 +195,13 @@ def test_a_private_key_file_that_is_not_there():
     assert "nope" not in unreachable("Boom", "n1", missing_key="~/nope")["message"]
 
 
-def test_lines_said_of_hostile_output():
+def test_hostile_output_lines_are_sanitised_and_truncated():
     text = "one \x1b[2J two\n\n   \nShared connection to n1 closed.\r\n" + "x" * 5_000_000
 
     assert lines_said(text) == ["one [2J two", "x" * 200]
 
 
-# What OpenSSH says where a reason is followed by its consequences, and by what part of the finding it must be known.
+# SEVERAL has OpenSSH output, in which follow-up errors may hide the cause, with the expected cause and part of the fix.
 KEY = "/home/me/.ssh/cluster"
 DENIED = "server@n1: Permission denied (publickey)."
 SEVERAL = [
@@ -302,7 +302,7 @@ SEVERAL = [
 
 
 @pytest.mark.parametrize(("text", "why", "cure"), SEVERAL)
-def test_the_line_that_decides_is_found_among_its_consequences(text, why, cure):
+def test_root_cause_is_picked_from_multi_line_ssh_output(text, why, cure):
     problem = unreachable(VIA + text, "n1", "server")
 
     assert problem["message"] == f"Ansible cannot connect to server@n1: {why}."
@@ -358,7 +358,7 @@ ENDED = "kex_exchange_identification: Connection closed by remote host\r\nConnec
         ),
     ],
 )
-def test_what_the_jump_host_says_is_not_of_the_host_behind_it(text, why, cure):
+def test_jump_host_error_is_not_attributed_to_the_target_host(text, why, cure):
     problem = unreachable(f"{VIA}{text}\r\n{ENDED}", "n1", "server")
 
     assert problem["message"] == (
