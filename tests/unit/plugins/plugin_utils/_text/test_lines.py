@@ -30,7 +30,11 @@ def test_nothing_that_moves_the_cursor_is_printed(raw: str, shown: str) -> None:
         ("漢字漢字", 8, "漢字漢字"),
         ("漢字漢字", 7, "漢字..."),  # a wide character is never cut in two
         ("漢字漢字", 6, "漢..."),
-        ("e\u0301e\u0301e\u0301", 3, "e\u0301e\u0301e\u0301"),  # what combines takes no room
+        (
+            "e\u0301e\u0301e\u0301",
+            3,
+            "e\u0301e\u0301e\u0301",
+        ),  # combining characters have zero width
         ("one\n  two", 20, "one two"),
         ("abc", 2, ".."),
         ("abc", 0, ""),
@@ -45,11 +49,11 @@ def test_a_line_never_gets_wider_than_its_columns(words: str, columns: int, show
     ("seconds", "shown"),
     [(-1, "0:00"), (7.9, "0:07"), (60, "1:00"), (750, "12:30"), (3723, "1:02:03")],
 )
-def test_duration(seconds: float, shown: str) -> None:
+def test_duration_is_formatted_as_hours_minutes_and_seconds(seconds: float, shown: str) -> None:
     assert lines.duration(seconds) == shown
 
 
-def test_many_names_and_one_thing() -> None:
+def test_name_lists_are_truncated_and_nouns_pluralised() -> None:
     assert words.some(["a", "b", "c", "d", "e"]) == "a, b, c and 2 more"
     assert words.some(["a"]) == "a"
     assert (lines.counted(1, "host"), lines.counted(2, "host")) == ("1 host", "2 hosts")
@@ -65,5 +69,5 @@ def test_many_names_and_one_thing() -> None:
         ("ansible.builtin.command", "ansible.builtin.command"),
     ],
 )
-def test_a_role_without_its_collection(name: str, shown: str) -> None:
+def test_collection_prefix_is_stripped_from_role_names(name: str, shown: str) -> None:
     assert lines.short(name) == shown

@@ -43,11 +43,11 @@ SET_IN_FILE = "Set ssh_args = -o A in the section [ssh_connection] of /my dir/k.
             "the variable for this setting",
             "Set the variable for this setting to -o A where it is defined, in the inventory or with -e",
         ),
-        # Nobody knows where: the file is the place that is left.
+        # If the origin is unknown, the fix falls back to the configuration file.
         ("env: ", "env: ", IN_FILE, SET_IN_FILE),
     ],
 )
-def test_a_setting_is_changed_where_it_was_set(
+def test_fix_refers_to_where_the_setting_was_set(
     origin: str, said: str, place: str, change: str
 ) -> None:
     assert origins.said(origin) == said
@@ -71,5 +71,5 @@ def test_a_setting_is_changed_where_it_was_set(
         ("var: x", "Set the variable x to -o A where it is defined, in the inventory or with -e"),
     ],
 )
-def test_an_option_is_offered_where_it_counts(origin: str, said: str) -> None:
+def test_command_line_option_is_offered_only_if_it_takes_precedence(origin: str, said: str) -> None:
     assert origins.change_or_run_with(origin, KEY, "--x", "-o A") == said

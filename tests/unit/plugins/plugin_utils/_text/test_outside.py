@@ -25,7 +25,7 @@ from hypothesis import strategies as st
 
 
 def bomb(kind: str = "list") -> Any:
-    """What nine lines of YAML stand for: each list names the one before nine times."""
+    """Return the value of a YAML alias bomb: each level refers to the previous one nine times."""
     value: Any = "x"
     for _level in range(40):
         value = [value] * 9 if kind == "list" else {str(number): value for number in range(9)}
@@ -43,7 +43,7 @@ def endless() -> list[Any]:
     st.none() | st.booleans() | st.integers() | st.floats() | st.text() | st.binary() | st.dates(),
     lambda inner: st.lists(inner) | st.tuples(inner, inner) | st.dictionaries(st.text(), inner),
 ))  # fmt: skip
-def test_show_is_repr_as_far_as_it_is_shown(value: Any) -> None:
+def test_show_matches_repr_up_to_its_length_limit(value: Any) -> None:
     if value is None:
         assert show(value) == "nothing"
     elif len(written := repr(value).replace("None", "nothing")) < 60 and "nothing" not in written:
@@ -62,7 +62,7 @@ def test_show_is_repr_as_far_as_it_is_shown(value: Any) -> None:
         ({"a": None, "b": {1}}, "{'a': None, 'b': {1}}"),
     ],
 )
-def test_show_looks_at_no_more_than_it_shows(value: object, shown: str) -> None:
+def test_show_does_not_traverse_beyond_its_length_limit(value: object, shown: str) -> None:
     started = time.process_time()
 
     assert show(value) == shown
@@ -70,17 +70,17 @@ def test_show_looks_at_no_more_than_it_shows(value: object, shown: str) -> None:
     assert time.process_time() - started < 1
 
 
-def test_show_ends_where_values_lie_too_deep_within_each_other() -> None:
+def test_show_stops_at_its_depth_limit() -> None:
     shown = show(deep(100000), 5000)
 
     assert "..." in shown
-    # Nothing was cut at the length that is shown.
+    # The depth limit cut the output, not the length limit.
     assert len(shown) < 5000
 
 
 def test_show_never_decrypts() -> None:
     class AnsibleVaultEncryptedUnicode:
-        """As ansible-core before 2.19 has it: its repr() is the secret."""
+        """A stand-in for the class of ansible-core before 2.19, whose repr() reveals the secret."""
 
         def __repr__(self) -> str:
             return "'S3CRET'"
@@ -102,14 +102,14 @@ def test_show_never_decrypts() -> None:
         (bomb(), "[" * 40),
     ],
 )
-def test_printable(text: object, shown: str) -> None:
+def test_printable_replaces_control_characters_and_truncates(text: object, shown: str) -> None:
     assert printable(text).startswith(shown)
     assert printable(text).isprintable()
     assert len(printable(text)) <= 2003
 
 
 @pytest.mark.parametrize("value", [None, 3, "x", [], {}, [["x"] * 100] * 100, {"a": {"b": [1]}}])
-def test_what_is_bounded(value: object) -> None:
+def test_ordinary_values_are_within_bounds(value: object) -> None:
     bounded(value)
 
 
@@ -133,20 +133,20 @@ def deep(levels: int) -> Any:
         (deep(100000), "more than 100 levels of nested lists and mappings"),
     ],
 )
-def test_what_is_not(value: object, text: str) -> None:
+def test_huge_recursive_or_deeply_nested_values_are_rejected(value: object, text: str) -> None:
     with pytest.raises(OutsideError) as raised:
         bounded(value)
 
     assert str(raised.value) == text
 
 
-def test_a_file_within_bounds(tmp_path: Path) -> None:
+def test_small_regular_file_is_read(tmp_path: Path) -> None:
     (tmp_path / "nodes").write_bytes(b"10.1.1.1\n")
 
     assert read_bytes(tmp_path / "nodes") == b"10.1.1.1\n"
 
 
-def test_files_that_may_have_no_end(tmp_path: Path) -> None:
+def test_special_oversized_and_missing_files_are_rejected(tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "pipe")
     (tmp_path / "zero").symlink_to("/dev/zero")
     for name in ("pipe", "zero"):
@@ -162,6 +162,6 @@ def test_files_that_may_have_no_end(tmp_path: Path) -> None:
         check_file(tmp_path / "none")
 
 
-def test_lines_of_our_own_with_words_of_others() -> None:
+def test_printable_lines_keeps_newlines_and_replaces_other_controls() -> None:
     assert printable_lines("a\n  b\n" * 5000) == "a\n  b\n" * 5000
     assert printable_lines("a\n\x1b[2J\r\nb\t") == "a\n?[2J?\nb?"

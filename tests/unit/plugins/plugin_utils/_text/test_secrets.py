@@ -26,7 +26,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.secrets import (
         ("see https://s3cret@h, 'http://u:s3cret@p'", "see https://HIDDEN@h, 'http://HIDDEN@p'"),
     ],
 )
-def test_what_is_hidden(text: str, shown: str) -> None:
+def test_url_credentials_and_tokens_are_hidden(text: str, shown: str) -> None:
     assert without_url_secrets(text) == shown
     assert in_url(text) or text.startswith("see")
 
@@ -38,5 +38,5 @@ def test_what_is_hidden(text: str, shown: str) -> None:
         "https://h/x?page=2", "https://h, me@b.example", "https://@h/x", "/srv/a:b@c",
     ],
 )  # fmt: skip
-def test_what_is_not(text: str) -> None:
+def test_text_without_url_secrets_is_unchanged(text: str) -> None:
     assert without_url_secrets(text) == text
