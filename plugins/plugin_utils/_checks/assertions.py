@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which check stands for which of Kubespray's assertions, and by which names users knew checks before.
+"""Map Kubespray's assertions to the checks that cover them, and deprecated check names to current ids.
 
-Of the registry only what an audit needs, when it needs it: the modules of the other checks are not imported.
+Unlike the registry, this module imports only the checks that an audit needs, and only on first use.
 """
 
 from __future__ import annotations
@@ -18,13 +18,13 @@ from functools import lru_cache
 from . import declared
 from .model import Check
 
-# As an argument of Check, and as the key of one.
+# Matches `kubespray` as a keyword argument of Check or as a dictionary key.
 _MARK = r"\bkubespray(=|\": )"
 
 
 @lru_cache(maxsize=1)
 def asserted() -> dict[str, Check]:
-    """The checks that stand for an assertion of Kubespray, by its id."""
+    """Map the id of each Kubespray assertion to the check that covers it."""
     return {
         assertion: check
         for module in declared.modules(_MARK)
@@ -35,18 +35,18 @@ def asserted() -> dict[str, Check]:
 
 @lru_cache(maxsize=1)
 def formerly() -> dict[str, str]:
-    """The ids of checks by the names that they had before."""
+    """Map each deprecated check name to the current id."""
     return {name: check.id for check in asserted().values() for name in check.formerly}
 
 
 def current(name: str) -> str:
-    """The id of the check that a user names by an earlier name, or by the assertion that it stands for."""
+    """Resolve a deprecated check name or a Kubespray assertion id to the current check id."""
     check = asserted().get(name)
     return check.id if check else formerly().get(name, name)
 
 
 def renamed(variable: str, names: Iterable[str]) -> list[str]:
-    """A sentence for each earlier name among these, which a user has written into a variable."""
+    """Return a deprecation warning for each deprecated check name that the user set in `variable`."""
     return [
         f"{variable}: {name} is deprecated, and will be removed in version 1.0.0. The check is called "
         f"{formerly()[name]} now; use that name."

@@ -21,24 +21,24 @@ from .._text.outside import word
 
 
 def playbook(name: str, *arguments: str, purpose: str = "") -> Command:
-    """Run a playbook of this collection."""
+    """Return the command that runs a playbook of this collection."""
     return on_control_node(
         ["ansible-playbook", f"k8n.cluster.{name}", "-b", *arguments], purpose=purpose
     )
 
 
 def journal(unit: str, host: str = THIS_HOST) -> Command:
-    """Show the log of a systemd unit, without a pager that would swallow the next pasted line."""
+    """Return the command that shows a systemd unit's log. A pager would swallow the next pasted line."""
     return on_host(f"journalctl -u {word(unit)} -n 50 --no-pager", host, purpose=DIAGNOSE)
 
 
 def container_log(name: str) -> Command:
-    """Show the log of the newest container with this name. It needs no API server."""
+    """Return the command that shows the log of the newest container with this name, without the API server."""
     return on_host(
         f"crictl logs --tail 50 $(crictl ps -a -q --name {word(name)} | head -1)", purpose=DIAGNOSE
     )
 
 
 def restart(unit: str, purpose: str = "") -> Command:
-    """Restart a systemd unit."""
+    """Return the command that restarts a systemd unit."""
     return on_host(f"systemctl restart {word(unit)}", purpose=purpose)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Finds the modules that declare checks: those of this room that have CHECKS. Nothing else lists checks."""
+"""Discover the modules in this package that define CHECKS. There is no other list of checks."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ _PACKAGE = __name__.rpartition(".")[0]
 
 
 def modules(mark: str = "", directory: str = "") -> Iterator[ModuleType]:
-    """Those in whose text something fits mark, a regular expression; directory limits the search.
+    """Import and yield the check modules in `directory` whose source matches the regular expression `mark`.
 
-    No others are imported: Ansible compiles what it imports from a collection anew in each task.
+    Other modules are not imported, because Ansible recompiles a collection's imports in every task.
     """
     for path in sorted((_CHECKS / directory).rglob("*.py")):
         text = path.read_text(encoding="utf-8")

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The commands that make a host's firewall let others in, in the words of the tool that has its rules."""
+"""Build the commands that allow traffic through a host's firewall: ufw, firewalld, iptables or nftables."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 from .firewall_flows import Flow
 
 UFW, FIREWALLD, IPTABLES, NFTABLES = "ufw", "firewalld", "iptables", "nftables"
-# What nft takes for a name. The host has said it, and a person is going to type it.
+# A valid nft identifier. Names come from the host and end up in commands that the user runs, so they are validated.
 _NAME = re.compile(r"[A-Za-z][\w./-]{0,127}")
 _RELOAD = "firewall-cmd --reload"
 _PERMANENT = "firewall-cmd --permanent"
@@ -34,20 +34,20 @@ _MAX_PORTS = 15
 
 
 def covers(where: Place, addresses: Sequence[str]) -> bool:
-    """Whether packets from these addresses come to the rules there at all."""
+    """Return whether the rules at `where` apply to the IP versions of these addresses."""
     versions = {"ip6" if ":" in each else "ip" for each in addresses}
     return where.tool in (UFW, FIREWALLD) or where.family == "inet" or versions == {where.family}
 
 
 def place(entry: Mapping[str, Any]) -> Place | None:
-    """The place of an entry that module_utils/_host/firewall.py collected; None where it can be none."""
+    """Return the rule location of an entry from module_utils/_host/firewall.py, or None if it is invalid."""
     words = [str(entry.get(key) or "") for key in Place._fields]
     known = words[0] in _COMMANDS and all(map(_NAME.fullmatch, words if words[-1] else words[:-1]))
     return Place(*words) if known else None
 
 
 def fix(text: str, places: Iterable[Place], lines: Iterable[str]) -> Fix:
-    """A fix with each line once, and with what makes the rules effective and persistent."""
+    """Return a fix with the deduplicated commands, and the steps that activate and persist the rules."""
     tools = dict.fromkeys(each.tool for each in places)
     return Fix(
         " ".join([text, *(_PERSIST[tool] for tool in tools if tool in _PERSIST)]),
@@ -58,7 +58,10 @@ def fix(text: str, places: Iterable[Place], lines: Iterable[str]) -> Fix:
 def commands(
     where: Place, ports: Iterable[tuple[str, int]], sources: Sequence[str] = ()
 ) -> Iterator[str]:
-    """Ports are pairs of protocol and number; sources are addresses or networks, none for whoever comes."""
+    """Yield the commands that open `ports`, which are (protocol, number) pairs.
+
+    `sources` are the addresses or networks to allow; empty means any source.
+    """
     by_protocol: dict[str, list[str]] = {}
     for protocol, number in sorted(set(ports)):
         by_protocol.setdefault(protocol, []).append(str(number))
@@ -72,7 +75,7 @@ def commands(
 def for_pods(where: Place, flow: Flow) -> Iterator[str]:
     """The commands that allow this flow and the rest of the pod subnet's traffic, which can use any port."""
     pods = flow.source or flow.destination
-    # A chain need not have a rule for replies.
+    # Allow both directions when forwarding, because the chain may have no rule that accepts replies.
     directions = "sd" if flow.hook == FORWARD else "s"
     if where.tool == IPTABLES:
         yield from (f"{_iptables_insert(where)} -{each} {pods} -j ACCEPT" for each in directions)

@@ -24,15 +24,18 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host.packet import (
 from .host.ports import needed
 from .model import Host
 
-# These send pod traffic through netfilter, and connect the nodes separately for each IP version.
+# These plugins send pod traffic through netfilter, and connect the nodes separately for each IP version.
 KERNEL_PLUGINS = ("calico", "flannel", "kube-router")
 NODE_DNS = "pods to nodelocaldns"
-# Stands for the port of any workload.
+# An arbitrary port that represents workload traffic.
 _WORKLOAD_PORT = 8080
 
 
 class Flow(NamedTuple):
-    """source and destination are a pod or Service subnet, or empty for a host."""
+    """A connection that the firewall must allow.
+
+    `source` and `destination` are a pod or Service subnet, or empty for a host.
+    """
 
     name: str
     version: int
@@ -49,12 +52,12 @@ class Flow(NamedTuple):
 
 
 def network_of(host: Host) -> Mapping[str, Any]:
-    """The network settings; empty without Kubespray."""
+    """Return the network settings, which are empty if Kubespray is not installed."""
     return host.settings.get("network") or {}
 
 
 def subnets(host: Host, kind: str) -> dict[int, str]:
-    """The valid subnets of "pods" or "services", by IP version."""
+    """Return the valid subnets by IP version. `kind` is "pods" or "services"."""
     found = {}
     for each in network_of(host).get(kind) or ():
         with contextlib.suppress(ValueError):
@@ -63,12 +66,12 @@ def subnets(host: Host, kind: str) -> dict[int, str]:
 
 
 def runs_pods(host: Host) -> bool:
-    """Whether the host is a node, unlike a dedicated etcd host."""
+    """Return whether the host is a Kubernetes node; a dedicated etcd host is not."""
     return "k8s_cluster" in host.groups
 
 
 def flows(host: Host) -> list[Flow]:
-    """Every flow of this host."""
+    """Return every connection that this host's firewall must allow."""
     primary = 6 if network_of(host).get("ipv4") is False else 4
     found = list(_between_hosts(host, primary))
     if runs_pods(host):
@@ -102,13 +105,13 @@ def _uses_ipvs(host: Host) -> bool:
 def _of_pods(host: Host, version: int, pods: str) -> Iterator[Flow]:
     network = network_of(host)
     yield Flow("pods to pods", version, "tcp", _WORKLOAD_PORT, FORWARD, pods, pods)
-    # Through a tunnel, a node sends from its own address in the pod subnet.
+    # With a tunnel, a node sends from its own address in the pod subnet, which "pods to pods" covers.
     if not network.get("encapsulation") or network.get("plugin") == "kube-router":
         yield Flow("other nodes to pods", version, "tcp", _WORKLOAD_PORT, FORWARD, "", pods)
     services = subnets(host, "services").get(version, "")
     for protocol, port in (("tcp", 443), ("udp", 53)):
         if _uses_ipvs(host):
-            # Every Service address is local, and IPVS takes the packet after the input filter.
+            # With IPVS every Service address is local, so the packet passes the input chain before IPVS handles it.
             yield Flow("pods to Services", version, protocol, port, INPUT, pods, services)
         else:
             yield Flow("pods to Services", version, protocol, port, FORWARD, pods, pods, dnat=True)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The rules that prepare adds: the flows that firewall_active checks, and the NodePort range."""
+"""Compute the firewall rules that prepare adds: the flows that firewall_active checks, and the NodePort range."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _NODE_PORTS, _DEFAULT_NODE_PORTS = "kube_apiserver_node_port_range", "30000-3276
 
 
 def rules(host: Host, sources: Sequence[str], public_ports: Sequence[str]) -> dict[str, Any]:
-    """The result of the module firewall_rules. Raises FirewallError with all errors in the input."""
+    """Return the result of the firewall_rules module. Raises FirewallError with all input errors."""
     errors: list[str] = []
     parse_ports(public_ports, "prepare_firewall_ports", errors)
     if allowed := parse_subnets(sources, "prepare_firewall_sources", errors):

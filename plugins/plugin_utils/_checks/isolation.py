@@ -33,7 +33,7 @@ CHECKS = (
     Check(CRASHED, "no check failed with an internal error", "block", Stage.LAST),
     Check(TIMED_OUT, "no check timed out on the host", "block", Stage.LAST),
 )
-# One id, or several ids or declarations.
+# One check id, or an iterable of ids or Check objects.
 Checks = Union[str, Iterable[Union[str, Check]]]
 
 _ISSUES = "https://github.com/k8n/cluster/issues"
@@ -41,14 +41,14 @@ _REMEDIES = {
     CRASHED: f"Report this message at {_ISSUES}.",
     TIMED_OUT: "Check the host for high load or hung processes, then run the playbook again.",
 }
-# A problem has four fixed keys in task results and reports, so the affected ids travel in its message.
+# A Problem has only four fixed keys, so the ids of the affected checks are parsed from its message.
 _AFFECTED = re.compile(r" Not checked: (\w+(?:, \w+)*)\.$")
 
 
 def isolated(
     checks: Checks, evaluate: Callable[P, Iterable[Finding]], /, *args: P.args, **kwargs: P.kwargs
 ) -> Iterator[Finding]:
-    """Yield the findings of evaluate(*args), which evaluates these checks; report an exception as check_crashed.
+    """Yield the findings of evaluate(*args). If it raises, report check_crashed for `checks`.
 
     Findings from before the exception are kept. Calls can be nested: wrap each check, and also the code they share.
     """
@@ -91,23 +91,23 @@ def isolated_by_place(
 
 
 def crashed(checks: Checks, error: str) -> list[Finding]:
-    """An Unknown for each check, followed by one check_crashed problem."""
+    """Return an Unknown for each check, followed by one check_crashed problem."""
     return _failed(CRASHED, _ids(checks), f"{failures.CRASH}{error}.")
 
 
 def timed_out(checks: Checks, what: str) -> list[Finding]:
-    """An Unknown for each check, followed by one check_timed_out problem; what names the command and its limit."""
+    """Return an Unknown for each check, then one check_timed_out problem. `what` names the command and its limit."""
     return _failed(TIMED_OUT, _ids(checks), f"{failures.TIMEOUT}{what}.")
 
 
 def not_collected(checks: Checks, reason: str) -> list[Finding]:
-    """As crashed() or timed_out(), for the reason that failures.describe() gave on the host."""
+    """Return the result of crashed() or timed_out(), according to the `reason` from failures.describe() on the host."""
     kind = TIMED_OUT if reason.startswith(failures.TIMEOUT) else CRASHED
     return _failed(kind, _ids(checks), f"{reason}.")
 
 
 def describe(exc: Exception) -> str:
-    """The type of a caught exception and our innermost line. Its text is left out, since it may contain a secret."""
+    """Return the exception's type and innermost location in our code. Its message is omitted: it may hold a secret."""
     frames = traceback.extract_tb(exc.__traceback__)
     frame = ([each for each in frames if "/plugin_utils/" in each.filename] or frames)[-1]
     path = frame.filename.rpartition("/plugin_utils/")[2]
@@ -115,7 +115,7 @@ def describe(exc: Exception) -> str:
 
 
 def level(problem: Problem, levels: Mapping[str, str]) -> str:
-    """A problem's level under k8n_checks. A crash or a timeout follows the checks that it affects."""
+    """Return a problem's level under k8n_checks. A crash or timeout takes the highest level of the affected checks."""
     if problem["id"] in levels:
         return levels[problem["id"]]
     if problem["id"] in _REMEDIES and (affected := _AFFECTED.search(problem["message"])):
@@ -136,7 +136,7 @@ def _failed(kind: str, ids: list[str], reason: str) -> list[Finding]:
 
 
 def _highest(ids: Iterable[str], levels: Mapping[str, str]) -> str:
-    # The registry imports every evaluator, and they import this module.
+    # Imported late to avoid a cycle: the registry imports every check module, and they import this one.
     from .registry import REGISTRY
 
     def default(name: str) -> str:

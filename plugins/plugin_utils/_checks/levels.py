@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the user wants of the checks: which are off, warn or block, and other thresholds."""
+"""Parse and apply the user's overrides of check levels (k8n_checks) and thresholds (k8n_thresholds)."""
 
 from __future__ import annotations
 
@@ -22,35 +22,39 @@ from .model import Judged, Skipped
 from .registry import REGISTRY, THRESHOLDS
 
 OFF, WARN, BLOCK = "off", "warn", "block"
-# Why a check that the user switched off did not say anything.
+# The skip reason of a check that the user disabled.
 SWITCHED_OFF = "switched off by k8n_checks"
 _ALWAYS_ON = frozenset(check.id for check in ESSENTIAL)
 
 
 class LevelsError(MistakesError):
-    """What is wrong in k8n_checks and k8n_thresholds."""
+    """k8n_checks or k8n_thresholds is invalid."""
 
 
 @dataclass(frozen=True)
 class Wishes:
-    """levels maps the id of a check to off, warn or block; thresholds has every threshold, the user's before ours."""
+    """The user's overrides.
+
+    `levels` maps check ids to off, warn or block. `thresholds` has every threshold: the user's value, or the default.
+    """
 
     levels: Mapping[str, str]
     thresholds: Mapping[str, float]
 
     @property
     def own_thresholds(self) -> dict[str, float]:
-        """Those that the user wants otherwise."""
+        """The thresholds that differ from their defaults."""
         return {name: value for name, value in self.thresholds.items() if value != THRESHOLDS[name]}
 
 
 def read(checks: object, thresholds: object) -> Wishes:
-    """The values of k8n_checks and k8n_thresholds; None is nothing. Raises LevelsError with every mistake."""
+    """Parse the values of k8n_checks and k8n_thresholds; None means unset. Raises LevelsError with all errors."""
     mistakes: list[str] = []
     levels: dict[str, str] = {}
     names: dict[str, str] = {}
     for name, value in _entries("k8n_checks", checks, "swap_on: warn", mistakes):
-        # Earlier names are read from files, which is too slow for what most say and each host asks for.
+        # Try the registry first: resolving a deprecated name reads source files, which is too slow to do for every
+        # host.
         check = name if name in REGISTRY else current(name)
         if (level := _level(name, check, value, mistakes)) is None:
             continue
@@ -59,7 +63,7 @@ def read(checks: object, thresholds: object) -> Wishes:
                 f"k8n_checks: {names[check]} and {name} are the same check but have different levels; keep {check}."
             )
         levels[check], names[check] = level, name
-    # One request serves both checks, and whoever turns the first off expects no request.
+    # Both checks use the same request, and a user who disables the first expects no request to be sent.
     if levels.get("registry_unreachable") == OFF:
         levels.setdefault("registry_plain_http", OFF)
     wanted = dict(THRESHOLDS)
@@ -72,9 +76,9 @@ def read(checks: object, thresholds: object) -> Wishes:
 
 
 def with_waivers(wishes: Wishes, waived: Iterable[str]) -> tuple[dict[str, str], list[str]]:
-    """The levels with those of checks that are waived, which is to warn, and what is wrong with the two together.
+    """Return the levels with waived checks lowered to warn, and an error for each waived check that is set to block.
 
-    Of an assertion of Kubespray that is no check of ours nothing is known here.
+    Waivers of Kubespray assertions that are not in the registry are ignored.
     """
     levels, mistakes = dict(wishes.levels), []
     for check in waived:
@@ -86,7 +90,7 @@ def with_waivers(wishes: Wishes, waived: Iterable[str]) -> tuple[dict[str, str],
 
 
 def apply(judged: Judged, levels: Mapping[str, str]) -> Judged:
-    """The same with the user's severities; a check that is off says nothing and is among the skipped."""
+    """Return a copy of `judged` with the user's levels applied. Disabled checks are listed as skipped."""
     off = {name for name, level in levels.items() if level == OFF}
     problems = [
         {**problem, "severity": level}
@@ -119,12 +123,12 @@ def _entries(
 
 
 def _level(name: str, check: str, value: object, mistakes: list[str]) -> str | None:
-    """The level of a check that was given by this name; None, and a mistake more, if it is none."""
+    """Validate the level of `check`, which the user wrote as `name`. If invalid, record an error and return None."""
     if check not in REGISTRY:
         hint = did_you_mean(name, REGISTRY) or "; docs/reference.md lists all checks."
         mistakes.append(f"k8n_checks: there is no check {show(name)}{hint}")
         return None
-    # YAML 1.1 reads an off without quotes as false.
+    # YAML 1.1 parses an unquoted `off` as false.
     level = OFF if value is False else value
     if level not in (OFF, WARN, BLOCK):
         mistakes.append(f"k8n_checks: {name} is {show(value)}; it must be off, warn or block.")
@@ -139,7 +143,7 @@ def _level(name: str, check: str, value: object, mistakes: list[str]) -> str | N
 
 
 def _number(name: str, value: object, mistakes: list[str]) -> float | None:
-    """The threshold; None, and a mistake more, if it is none."""
+    """Validate a threshold. If it is invalid, record an error and return None."""
     if name not in THRESHOLDS:
         hint = did_you_mean(name, THRESHOLDS) or "; docs/reference.md lists all thresholds."
         mistakes.append(f"k8n_thresholds: there is no threshold {show(name)}{hint}")
@@ -147,7 +151,7 @@ def _number(name: str, value: object, mistakes: list[str]) -> float | None:
     number = None
     if isinstance(value, (int, float, str)) and not isinstance(value, bool):
         try:
-            # A template gives a text.
+            # A templated value may be a string.
             number = float(value)
         except (ValueError, OverflowError):
             number = None

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The checks that are older than the judges: of the connection, sudo, names, the control node and the inventory."""
+"""Declarations of the SSH, sudo, hostname, control node and inventory checks, which are evaluated elsewhere."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils import _arguments
 
 from .model import BETWEEN, CONTROLLER, HOST, INVENTORY, Check, Stage
 
-# Those that the modules of one check have as options, with their defaults from there.
+# The thresholds that are also options of the single-check modules, with the defaults from their argument specs.
 THRESHOLDS: dict[str, float] = {
     name: {"latency": _arguments.LATENCY, "sudo": _arguments.SUDO}[check][option]["default"]
     for name, (check, option) in _arguments.THRESHOLDS.items()
@@ -28,7 +28,7 @@ _BLOCK, _WARN = "block", "warn"
 def _checks(
     stage: Stage, place: str, *rows: tuple[str, str, str], **more: Mapping[str, Any]
 ) -> tuple[Check, ...]:
-    """Rows of id, severity and title; more is what else is to be said of a check, by its id."""
+    """Build Checks from (id, severity, title) rows. `more` maps an id to additional Check fields."""
     return tuple(
         Check(name, title, severity, stage, place, **more.get(name, {}))
         for name, severity, title in rows
@@ -43,7 +43,7 @@ ESSENTIAL = _checks(
     ("probe_failed", _BLOCK, "the SSH user's shell, home directory and Python work"),
     python_missing={"fixed_by_prepare": "python"},
 )
-# What node_probe says of login, sudo and names, whose judges run on the host.
+# The SSH, sudo and hostname checks, which node_probe reports.
 OF_LOGIN = _checks(
     Stage.REACH,
     HOST,
@@ -83,7 +83,7 @@ OF_NAMES = _checks(
 )
 OF_ACCESS = (*ESSENTIAL, *OF_LOGIN, *OF_SUDO, *OF_NAMES)
 
-# What controller_check says something of.
+# The checks that controller_check reports.
 OF_CONFIG_KEYS = _checks(
     Stage.CONTROLLER,
     CONTROLLER,
@@ -154,7 +154,7 @@ OF_CONTROLLER = (
     ),
 )
 
-# What quorum says something of.
+# The checks that the quorum action reports.
 EVEN_ETCD = "even_etcd"
 OF_QUORUM = _checks(
     Stage.INVENTORY,

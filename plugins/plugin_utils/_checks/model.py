@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a check is, and what it can say of a host: a problem, nothing, that it does not know, or that it does not apply.
+"""The data model of checks and their results: passed, a problem, unknown or skipped.
 
-A check that could not find something out never passes.
+A check that could not determine its result never passes.
 """
 
 from __future__ import annotations
@@ -20,19 +20,19 @@ from typing import Any, NamedTuple, Union
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
 HOST, BETWEEN, CONTROLLER, INVENTORY = "host", "between hosts", "controller", "inventory"
-# Of a cluster that Kubespray has installed, by the playbook verify.
+# Checks of a cluster that Kubespray has installed, which the verify playbook runs.
 DEPLOYED = "deployed cluster"
-# Made by the audit alone: an assertion of Kubespray that no check of ours stands for.
+# Kubespray assertions that no preflight check covers. Only the audit evaluates them.
 ASSERTION = "assertion of Kubespray"
 PLACES = (HOST, BETWEEN, CONTROLLER, INVENTORY, ASSERTION, DEPLOYED)
 
 
 class Stage(IntEnum):
-    """When to fix what a check finds: what comes first, the later checks need."""
+    """The order in which to fix problems: the checks of a stage depend on those of the earlier stages."""
 
     CONTROLLER = auto()
     INVENTORY = auto()
-    # Where one of these finds something, nothing else is known of the host.
+    # If one of these checks fails, no other check can run on the host.
     ESSENTIAL = auto()
     REACH = auto()
     SUDO = auto()
@@ -47,19 +47,21 @@ class Stage(IntEnum):
     ETCD = auto()
     CONTROL_PLANE = auto()
     NODES = auto()
-    # The check itself did not run.
+    # For problems which report that a check itself could not run.
     LAST = auto()
 
 
 @dataclass(frozen=True)
 class Check:
-    """The one declaration of a check; all lists of checks are made from these by registry.py.
+    """The declaration of a check. registry.py derives all lists of checks from these.
 
-    id is that of its Problems; title says in a few words what is well when it passes; severity is what it has unless
-    the user re-levels it; place is where it is made. fixed_by_prepare is the part of the role prepare that fixes what
-    it finds, by the name that the role's tasks/fixes.yml has for it. kubespray has the ids of Kubespray's assertions
-    that stand for the same fault; formerly has the names by which users knew the check in an earlier release.
-    escalates marks a warning that blocks in severe cases, so that a crash or a timeout of the check blocks too.
+    `id` is also the id of its Problems. `title` states the condition that holds if it passes. `severity` is the default
+    level, which k8n_checks can override. `place` is its scope, one of PLACES.
+
+    `fixed_by_prepare` is the part of the prepare role that fixes the problem, as named in that role's tasks/fixes.yml.
+    `kubespray` has the ids of the Kubespray assertions that detect the same fault. `formerly` has the check's
+    deprecated names. `escalates` marks a warning that blocks in severe cases, so that a crash or timeout of the check
+    blocks too.
     """
 
     id: str
@@ -74,30 +76,30 @@ class Check:
 
 
 class Unknown(NamedTuple):
-    """The check with this id could not be made; reason is one sentence."""
+    """The result of a check that could not be evaluated. `reason` is one sentence."""
 
     id: str
     reason: str
 
 
 class Skipped(NamedTuple):
-    """The check with this id does not apply to the host; reason is one sentence."""
+    """The result of a check that does not apply to the host. `reason` is one sentence."""
 
     id: str
     reason: str
 
 
-# A judge of one place yields its findings; a judge of several yields each with its place, a host or the cluster.
+# An evaluator for one place (a host or the cluster) yields findings; one for several yields (place, finding) pairs.
 Finding = Union[Problem, Unknown, Skipped]
 
 
 def finding_id(finding: Finding) -> str:
-    """The id of the check that reported it."""
+    """Return the id of the check that produced the finding."""
     return finding["id"] if isinstance(finding, dict) else finding.id
 
 
 def by_place(findings: Iterable[tuple[str, Finding]]) -> dict[str, list[Finding]]:
-    """What was found, by its place; one of which nothing is said is not there."""
+    """Group (place, finding) pairs by place. Places without findings are absent."""
     found: dict[str, list[Finding]] = {}
     for place, finding in findings:
         found.setdefault(place, []).append(finding)
@@ -106,11 +108,10 @@ def by_place(findings: Iterable[tuple[str, Finding]]) -> dict[str, list[Finding]
 
 @dataclass(frozen=True)
 class Host:
-    """What a judge knows of a host beside what was found on it.
+    """The inventory's view of a host, which checks use together with the collected data.
 
-    groups are the names of its groups; variables are its own address variables (ip, access_ip, ip6,
-    ansible_host); settings is what kubespray_settings returned, empty without Kubespray;
-    thresholds holds every threshold with the user's own values in it.
+    `variables` are the host's own address variables (ip, access_ip, ip6, ansible_host). `settings` is the result of
+    kubespray_settings, or empty without Kubespray. `thresholds` has every threshold, with the user's overrides.
     """
 
     name: str
@@ -134,7 +135,7 @@ class Host:
 
 @dataclass
 class Judged:
-    """What checks said of one host (or of one pair, or of the cluster)."""
+    """The check results for one host, one pair of hosts, or the cluster."""
 
     problems: list[Problem] = field(default_factory=list)
     passed: list[str] = field(default_factory=list)
@@ -142,7 +143,7 @@ class Judged:
     skipped: list[Skipped] = field(default_factory=list)
 
     def add(self, checks: Iterable[Check], findings: Iterable[Finding]) -> Judged:
-        """Sort findings of these checks in, and return all; a check of which nothing is said has passed."""
+        """Record the findings and return self. Each of `checks` without a finding counts as passed."""
         said = set()
         for finding in findings:
             if isinstance(finding, Unknown):
@@ -158,20 +159,23 @@ class Judged:
         return self
 
     def join(self, other: Judged) -> None:
-        """Take in what other checks said."""
+        """Merge the results of `other` into this object."""
         self.problems += other.problems
         self.passed += other.passed
         self.unknown += other.unknown
         self.skipped += other.skipped
 
     def as_result(self) -> dict[str, Any]:
-        """As a task's own result: with a key named skipped in it Ansible would take the whole task for skipped."""
+        """Return the results as top-level keys of a task result.
+
+        "skipped" becomes "not_applicable", because Ansible would otherwise treat the whole task as skipped.
+        """
         values = self.as_dict()
         values["not_applicable"] = values.pop("skipped")
         return values
 
     def as_dict(self) -> dict[str, Any]:
-        """As the result of a task carries it below a key of its own."""
+        """Return the results as a dictionary to nest inside a task result."""
         return {
             "problems": self.problems,
             "passed": self.passed,
@@ -181,5 +185,5 @@ class Judged:
 
 
 def all_unknown(checks: Iterable[Check], reason: str) -> Judged:
-    """The result of checks that could not run."""
+    """Return results that mark all of `checks` as unknown."""
     return Judged(unknown=[Unknown(check.id, reason) for check in checks])

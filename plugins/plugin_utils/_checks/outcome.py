@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the problems of a host mean for the task."""
+"""Turn a host's problems into an Ansible task result."""
 
 from __future__ import annotations
 
@@ -18,17 +18,20 @@ from .._text.fixes import for_host, joined, printable_fix
 
 
 def joined_fix(problems: Iterable[Problem]) -> str:
-    """All fixes as one text, each of them once, in the order of the problems."""
+    """Join the distinct fixes into one string, in the order of the problems."""
     return joined(dict.fromkeys(problem["fix"] for problem in problems))
 
 
 def summary(problems: Iterable[Problem]) -> str:
-    """One text for a person: every message with its fix."""
+    """Join every problem's message and fix into one string."""
     return joined(f"{problem['message']} Fix: {problem['fix']}" for problem in problems)
 
 
 def pasteable(host: str, problems: Iterable[Problem]) -> str:
-    """The fixes that have commands, for printing: Ansible wraps warnings and escapes the message of a failed task."""
+    """Return the fixes that have commands, as text to print directly so that the commands can be pasted.
+
+    Ansible would wrap them in a warning, and escape them in the message of a failed task.
+    """
     return "\n".join(
         f"{host}: fix for {problem['id']}: {printable_fix(for_host(fix_of(problem), host))}"
         for problem in problems
@@ -39,11 +42,10 @@ def pasteable(host: str, problems: Iterable[Problem]) -> str:
 def outcome(
     host: str, values: Mapping[str, Any], problems: list[Problem], fail: bool
 ) -> dict[str, Any]:
-    """The result of a check that found these values and problems on a host.
+    """Return the task result for a check that found `values` and `problems` on a host.
 
-    With fail, problems that block make the task fail with their text, and the others become
-    warnings of the task: a person who runs one check alone sees them without asking.
-    Without fail all of them are only returned.
+    If `fail` is true, blocking problems fail the task and the others become task warnings, so that a user who runs a
+    single check sees them. Otherwise the problems are only returned.
     """
     result: dict[str, Any] = {
         **values,
@@ -54,7 +56,7 @@ def outcome(
     if not fail:
         return result
     warnings = [
-        # Ansible prints equal warnings once, and none with the name of its host.
+        # Prefix the host name: Ansible does not add it, and prints identical warnings only once.
         f"{host}: {problem['message']} Fix: {fix_of(problem).text}"
         + (" The commands are printed above." if "commands" in problem else "")
         for problem in problems

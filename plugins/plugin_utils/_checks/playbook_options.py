@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The declared options of each playbook, and what is wrong with the given ones."""
+"""Load each playbook's declared options, and validate the values that the user passed."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def by_playbook() -> dict[str, Specs]:
 
 
 def declared(playbook: str = "") -> Specs:
-    """Without a playbook, the options of all."""
+    """Return the options of `playbook`, or of all playbooks if it is empty."""
     chosen = [by_playbook()[playbook]] if playbook else by_playbook().values()
     return {name: spec for options in chosen for name, spec in options.items()}
 
@@ -56,7 +56,10 @@ def readers(option: str) -> list[str]:
 
 
 def running() -> str:
-    """The playbook, if the command line has only this one. A user's own playbook may import any."""
+    """Return the playbook's name if the command line runs exactly one of ours, else "".
+
+    A user's own playbook may import any of ours.
+    """
     found = re.fullmatch(
         r"k8n\.cluster\.(\w+)(?:\.yml)?", " ".join(context.CLIARGS.get("args", ()))
     )
@@ -64,7 +67,7 @@ def running() -> str:
 
 
 def invalid(specs: Specs, get: Callable[[str], object]) -> Iterator[tuple[str, str]]:
-    """Each option whose value has the wrong type, with what is expected. An empty value counts as unset."""
+    """Yield (name, expected type) for each option with an invalid value. An empty value counts as unset."""
     for name, spec in specs.items():
         if spec["type"] == "raw" or (value := get(name)) in (None, "", [], {}):
             continue
@@ -84,7 +87,7 @@ def invalid(specs: Specs, get: Callable[[str], object]) -> Iterator[tuple[str, s
 
 
 def typed_in_run() -> list[str]:
-    """The names that were typed with -e, and do not come from a variable file."""
+    """Return the variable names that were passed inline with -e, excluding those from -e @file."""
     typed = " ".join(
         each for each in context.CLIARGS.get("extra_vars", ()) if not each.startswith("@")
     )
@@ -92,7 +95,10 @@ def typed_in_run() -> list[str]:
 
 
 def unread_in_run() -> dict[str, str]:
-    """A sentence for each typed option of another playbook. A child run inherits the options of its parent."""
+    """Map each -e option that only other playbooks read to a message.
+
+    A child run reports none, because it inherits its parent's options.
+    """
     playbook = running()
     return {
         name: f"{playbook} does not read {name}, which is an option of {some(readers(name))}."

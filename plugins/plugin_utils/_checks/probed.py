@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a host's node_probe returned."""
+"""Safe access to node_probe results."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from typing import Any
 
 
 def found(probe: object, *keys: str) -> Any:
-    """A value within what a host's node_probe returned; None where the host did not say."""
+    """Return the value at the nested `keys` of a node_probe result, or None if it is missing."""
     value = probe
     for key in keys:
         value = value.get(key) if isinstance(value, Mapping) else None

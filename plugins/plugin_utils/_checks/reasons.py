@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Why a check was not made, where several checks have the same reason."""
+"""Shared reasons why a check could not be evaluated."""
 
 from __future__ import annotations
 

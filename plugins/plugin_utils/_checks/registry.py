@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Every check of the collection and every threshold, put together from the modules that declare them."""
+"""The registry of all checks and thresholds, collected from the modules that declare them."""
 
 from __future__ import annotations
 
@@ -13,19 +13,19 @@ from . import declared
 from .model import Check, Stage
 
 _found = list(declared.modules())
-# By id.
+# Every check, keyed by id.
 REGISTRY: dict[str, Check] = {check.id: check for module in _found for check in module.CHECKS}
-# Each threshold's default, with its unit in its name.
+# The default of every threshold. Each name includes its unit.
 THRESHOLDS: dict[str, float] = {
     name: value for module in _found for name, value in getattr(module, "THRESHOLDS", {}).items()
 }
 
 
 def stage(check_id: str) -> Stage:
-    """When to fix what the check with this id found."""
+    """Return the stage of a check, or Stage.LAST for an unknown id."""
     return REGISTRY[check_id].stage if check_id in REGISTRY else Stage.LAST
 
 
 def fixed_by(parts: frozenset[str]) -> frozenset[str]:
-    """The ids of the checks whose findings these parts of the role prepare fix."""
+    """Return the ids of the checks whose problems these parts of the prepare role fix."""
     return frozenset(check.id for check in REGISTRY.values() if check.fixed_by_prepare in parts)

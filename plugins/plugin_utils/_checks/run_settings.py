@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The variables of a user that are about a whole run of checks, and not about one host."""
+"""Parse the user's variables that apply to a whole run of checks rather than to one host."""
 
 from __future__ import annotations
 
@@ -49,10 +49,10 @@ def _folder(value: object) -> str:
     return value
 
 
-# By its variable: its name in what is returned, how it is read, what is wanted, and its default.
+# {variable: (key in the result, parser, description of valid values, default)}
 _SETTINGS: dict[str, tuple[str, Callable[[object], Any], str, Any]] = {
     "k8n_report_dir": ("report_dir", _folder, _PATH, None),
-    # One of several runs: what needs all hosts, or is the same for all, is left to the playbook merge.
+    # True in a batch run, which leaves the checks that need all hosts, or are the same for all, to the merge playbook.
     "k8n_batch": ("batch", _flag, "true or false", False),
     "k8n_between": ("between", _flag, "true or false", True),
     "k8n_fetch_kubeconfig": ("fetch_kubeconfig", _flag, "true or false", False),
@@ -63,7 +63,7 @@ _SETTINGS: dict[str, tuple[str, Callable[[object], Any], str, Any]] = {
 
 
 def read(get: Callable[[str], object]) -> tuple[dict[str, Any], list[str]]:
-    """The settings by name, and all that is wrong with them; get gives the value of a variable, None if it has none."""
+    """Return the settings by name, and an error for each invalid one. `get` returns a variable's value or None."""
     found: dict[str, Any] = {}
     mistakes = []
     for variable, (name, fit, wanted, default) in _SETTINGS.items():

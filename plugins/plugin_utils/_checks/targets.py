@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Extra variables that name a cluster, hosts or data, in a playbook that does not read them.
+"""Detect extra variables that select a cluster, hosts or data but that the running playbook does not read.
 
-They are refused if ignoring them could change hosts that the user did not mean. Otherwise they cause a warning.
+They are rejected if ignoring them could change hosts that the user did not mean. Otherwise they cause a warning.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ from . import playbook_options
 DIRECTORY, NODES, HOSTS = VARIABLES = ("k8n_dir", "k8n_nodes", "k8n_hosts")
 _ROLES = {"k8n_control_plane": roles.CONTROL_PLANE, "k8n_etcd": roles.ETCD}
 _JUMP_HOST, _SNAPSHOT = "k8n_jump_host", "k8n_snapshot"
-# With k8n_snapshot, a user may expect these to restore that snapshot, or to take one first.
+# Given k8n_snapshot, a user may expect these playbooks to restore that snapshot, or to take one first.
 _REPLACE_DATA = ("apply", "deploy", "kubespray", "reset")
 
 
@@ -48,9 +48,12 @@ class _Mismatch(NamedTuple):
 def mistakes(
     task: Any, task_vars: Mapping[str, Any], all_hosts: bool, read_only: bool = False
 ) -> Iterator[str]:
-    """Prints the warnings. all_hosts: the playbook does not read k8n_hosts. read_only: it changes no host."""
+    """Yield the errors and print the warnings.
+
+    `all_hosts` is true if the playbook ignores k8n_hosts. `read_only` is true if it changes no host.
+    """
     inventory, hostvars = task_vars["groups"], task_vars["hostvars"]
-    # A step was checked by its parent run.
+    # A lifecycle step needs no check, because its parent run did it.
     if not groups.hosts(inventory) or STEP in os.environ:
         return
     for each in _selection(task.get_variable_manager(), inventory, hostvars, all_hosts):
@@ -71,7 +74,7 @@ def _selection(
 ) -> Iterator[_Mismatch]:
     hosts = groups.hosts(inventory)
     variables = Settled(hostvars[hosts[0]])
-    # up has read the directory and the nodes for its child.
+    # In a child run of the up playbook, the parent has already used k8n_dir and k8n_nodes.
     names = (HOSTS,) if INHERITED in os.environ else VARIABLES
     given = {name: variables.get(name) for name in names if name in manager.extra_vars}
     active = Path(str(variables.get("inventory_dir")))
@@ -97,7 +100,11 @@ def _nodes(
     inventory: Mapping[str, Sequence[str]],
     hostvars: Mapping[str, Any],
 ) -> Iterator[_Mismatch]:
-    """The variable file that created this cluster still means all of it after a worker was added."""
+    """Yield a mismatch if k8n_nodes omits inventory hosts.
+
+    The variable file that created the cluster still refers to the whole cluster after a worker was added, so that case
+    is harmless.
+    """
     in_file = NODES not in playbook_options.typed_in_run()
     try:
         others = _unlisted(value, groups.hosts(inventory), hostvars)
@@ -118,7 +125,7 @@ def _nodes(
 def _contradiction(
     name: str, inventory: Mapping[str, Sequence[str]], hostvars: Mapping[str, Any]
 ) -> str:
-    """Why another playbook's option cannot be ignored; empty if it can."""
+    """Return why ignoring this option of another playbook is unsafe, or "" if it is safe."""
     value = Settled(hostvars[groups.hosts(inventory)[0]]).get(name)
     if not value:
         return ""
@@ -136,7 +143,7 @@ def _contradiction(
 
 
 def _describes(value: object, members: Sequence[str], hostvars: Mapping[str, Any]) -> bool:
-    """Whether a count, or a list of names and addresses, matches a group."""
+    """Return whether `value`, a count or a list of names and addresses, matches the group's members."""
     try:
         wanted = wishes.options({"etcd": value})["etcd"]
         if not isinstance(wanted, list):
@@ -148,7 +155,10 @@ def _describes(value: object, members: Sequence[str], hostvars: Mapping[str, Any
 
 
 def _is_active(named: str, active: Path) -> bool:
-    """A relative path in a variable file also names the cluster when the command runs inside its directory."""
+    """Return whether `named` refers to the active cluster directory.
+
+    A relative path from a variable file also matches if the command runs inside that directory.
+    """
     path = Path(os.path.abspath(os.path.expanduser(named)))
     if os.path.exists(path):
         return path.resolve() == active.resolve()
@@ -156,7 +166,7 @@ def _is_active(named: str, active: Path) -> bool:
 
 
 def _unlisted(value: object, hosts: Sequence[str], hostvars: Mapping[str, Any]) -> list[str]:
-    """Raises InitError and IpListError."""
+    """Return the hosts whose addresses are not in the node list `value`. Raises InitError and IpListError."""
     errors = Mistakes()
     listed = {
         normal(str(node.primary))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The variables k8n_* of the user: those that something here reads, and what is meant by one that nothing reads."""
+"""Detect misspelled or unknown k8n_* variables, and suggest the intended names."""
 
 from __future__ import annotations
 
@@ -30,19 +30,19 @@ _INTERNAL = (
 KNOWN = frozenset(
     name for name in (*_INTERNAL, *playbook_options.declared()) if name.startswith(PREFIX)
 )
-# Those of them whose text may have commas in place of blanks.
+# List variables whose entries may be separated by commas as well as by spaces.
 _LISTS = ("k8n_nodes", "k8n_control_plane", "k8n_etcd")
 _ADDRESS = re.compile(r"[0-9A-Fa-f]*[.:][0-9A-Fa-f.:,/-]*")
 _OPTION = re.compile(r"^ {6}(\w+_\w+):$", re.MULTILINE)
 _NEAR = 0.92
-# What Ansible calls the words without a "=".
+# The key under which Ansible stores the words of -e that contain no "=".
 _REST = "_raw_params"
 
 
 def unknown(hostvars: Mapping[str, Iterable[str]], extra: Mapping[str, Any]) -> list[str]:
-    """A sentence for each variable k8n_* that nothing reads, and for words of -e that are in no variable.
+    """Return an error for each unknown k8n_* variable, and for words in -e that belong to no variable.
 
-    hostvars has by host the names of its variables; extra are the extra variables, which are every host's.
+    `hostvars` maps each host to its variable names. `extra` holds the extra variables, which apply to every host.
     """
     of_all = set(extra)
     found: dict[str, list[str]] = {name: [] for name in sorted(_strange(of_all))}
@@ -56,7 +56,7 @@ def unknown(hostvars: Mapping[str, Iterable[str]], extra: Mapping[str, Any]) -> 
 
 
 def warnings(variables: Mapping[str, Any]) -> Iterator[str]:
-    """A sentence for each name without the prefix k8n_ that closely resembles a variable of this collection."""
+    """Yield a warning for each name without the k8n_ prefix that closely resembles a variable of this collection."""
     ours = _all_ours()
     for name in map(str, variables):
         if name in ours or name.startswith((PREFIX, "_", "ansible_")) or is_own(name, variables):
@@ -73,13 +73,13 @@ def _all_ours() -> frozenset[str]:
 
 
 def _left_over(extra: Mapping[str, Any]) -> Iterator[str]:
-    """Ansible ends the value of NAME=VALUE at a blank, and keeps the rest under a name that nobody reads."""
+    """Report a -e NAME=VALUE argument with spaces: Ansible ends the value at the first one and ignores the rest."""
     rest = str(extra.get(_REST) or "").split()
     if not rest:
         return
     better = 'as JSON, -e \'{"NAME": "a value with spaces"}\''
     lists = [name for name in _LISTS if extra.get(name)]
-    # Of which variable they are a part is not known; addresses are of the only list.
+    # The owner of the leftover words is unknown, unless they are addresses and only one list variable is set.
     if len(lists) == 1 and all(map(_ADDRESS.fullmatch, rest)):
         words = [word.strip(",") for word in (*str(extra[lists[0]]).split(), *rest)]
         better = f"with commas instead of spaces, -e {lists[0]}={','.join(words)}"

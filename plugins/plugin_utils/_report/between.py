@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How much was measured between hosts: of many workers it is a sample, and the report says of which size."""
+"""Summarize the coverage of the network test between hosts, which is only a sample if there are many workers."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _KEPT = ("sample", "ports", "clock")
 
 
 def measured(between: Iterable[object]) -> dict[str, Any] | None:
-    """What peer_probe returned of sample, ports and clocks, and the same as text; None where it did not run."""
+    """Return peer_probe's sample, ports and clock values with a text summary, or None if it did not run."""
     for result in between:
         if isinstance(result, Mapping) and all(
             isinstance(result.get(key), Mapping) for key in _KEPT
@@ -49,7 +49,7 @@ def _pairs(sample: Mapping[str, int]) -> str:
     text = f"all {pairs:,} pairs of hosts"
     if pairs < possible:
         text = f"{pairs:,} of {possible:,} pairs of hosts"
-    # Else pairs are missing only since hosts are, which are unknown themselves.
+    # If the sample covers every pair, pairs are missing only because of failed hosts, which are reported separately.
     if not workers or (hubs <= each and workers - 1 <= each):
         return text
     return (
@@ -63,7 +63,7 @@ def _seconds(value: float) -> str:
 
 
 def workload(between: Iterable[object]) -> dict[str, str] | None:
-    """The status and the text of the workload test, as cluster_check returned them; None outside verify."""
+    """Return the workload test's status and text from the result of cluster_check, or None outside verify."""
     for result in between:
         if isinstance(result, Mapping) and isinstance(result.get("workload"), Mapping):
             return {key: result["workload"][key] for key in ("status", "text")}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A diagnosis replaces the findings that it explains, whose own fixes could destroy what is left."""
+"""Replace findings with the diagnosis that explains them, because their own fixes could destroy surviving data."""
 
 from __future__ import annotations
 
@@ -26,14 +26,17 @@ _OF_UPGRADE = (
     "snapshot_cannot_rebuild",
     "version_skew",
 )
-# Another host's loss does not cause these.
+# Id prefixes of the checks whose findings cannot be caused by the loss of another host.
 _LOCAL = (
     "certificate_", "clock_", "container_engine_", "referenced_file_", "service_not_enabled", "sysctl_",
 )  # fmt: skip
 
 
 def explain_upgrade(report: Report, problem: Problem, cordons: Collection[str]) -> None:
-    """What an unfinished upgrade has done becomes this one problem, unless an older release was installed again."""
+    """Replace the findings caused by an unfinished upgrade with the single `problem`.
+
+    Nothing changes if the report already has that problem, which means that an older Kubespray was reinstalled.
+    """
     if any(row.problem["id"] == problem["id"] for row in report.rows):
         return
     for place in report.places:
@@ -50,7 +53,10 @@ def explain_upgrade(report: Report, problem: Problem, cordons: Collection[str]) 
 
 
 def explain(report: Report, lost: Collection[str]) -> bool:
-    """Make those findings unknown. Returns False and keeps them unless the diagnosis blocks at the user's level."""
+    """Turn the findings that the recovery diagnosis explains into unknowns, and return True.
+
+    If the diagnosis does not block (after k8n_checks is applied), change nothing and return False.
+    """
     found = next(
         (row.problem for row in report.rows if row.problem["id"] == ID and row.severity == BLOCK),
         None,
@@ -64,7 +70,7 @@ def explain(report: Report, lost: Collection[str]) -> bool:
                 place.judged.unknown.append(
                     Unknown(problem["id"], f"{ID} may be the cause; fix that first.")
                 )
-    # Otherwise the affected hosts would be listed as having no findings.
+    # Move the diagnosis to the affected hosts, which would otherwise be listed as having no findings.
     for place in report.places if lost else ():
         if place.name in lost:
             place.judged.problems.insert(0, found)

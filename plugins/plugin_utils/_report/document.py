@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The report as plain data: preflight.json or verify.json; docs/preflight.schema.json says what is in it."""
+"""The report as plain data for preflight.json or verify.json. docs/preflight.schema.json describes the format."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ SCHEMA_VERSION = 1
 
 
 def document(report: Report) -> dict[str, Any]:
-    """Everything, of types that JSON has, and printable except for the line breaks around commands."""
+    """Return the whole report as JSON-compatible data. Strings are printable, except for newlines around commands."""
     run = report.run
     found, fixes = findings(report)
     places = {place.name: _checks(place) for place in report.places}
@@ -128,7 +128,7 @@ def _about(name: str) -> dict[str, Any]:
 
 
 def _checks(place: Place) -> dict[str, dict[str, Any]]:
-    """Each check that said anything of this place, by id."""
+    """Return the result of each check for this place, keyed by check id."""
     judged = place.judged
     checks: dict[str, dict[str, Any]] = {clean(name): {"status": PASSED} for name in judged.passed}
     for name, reason in judged.skipped:
@@ -158,6 +158,6 @@ def _plain(value: object) -> Any:
     if value is None or isinstance(value, (bool, int)):
         return value
     if isinstance(value, float):
-        # NaN and infinity are no JSON.
+        # JSON cannot represent NaN or infinity.
         return value if value - value == 0 else None
     return clean(str(value))

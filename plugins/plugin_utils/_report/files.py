@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The reports as files: whole or not at all, and for their owner only."""
+"""Write the report files atomically, readable only by their owner."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .model import Report
 
 
 def write(report: Report, folder: Path) -> dict[str, str]:
-    """Write all three, replacing those of an earlier run; returns their paths by kind. Raises OSError."""
+    """Write the JSON, JUnit and HTML reports, replacing earlier ones. Return their paths by kind. Raises OSError."""
     data, name = document(report), report.run.report
     texts = {
         "json": (f"{name}.json", json.dumps(data, indent=1) + "\n"),
@@ -27,7 +27,7 @@ def write(report: Report, folder: Path) -> dict[str, str]:
         "html": (f"{name}.html", html.page(data)),
     }
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-    # They tell an attacker what is weak.
+    # Keep the files private, because they reveal the hosts' weaknesses.
     for file, text in texts.values():
         private_file.write(folder / file, text)
     return {kind: str(folder / name) for kind, (name, _text) in texts.items()}

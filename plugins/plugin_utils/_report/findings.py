@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The same finding on many hosts as one, and the fixes in the order to apply them."""
+"""Merge identical findings from several hosts, and put the fixes in the order to apply them."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from .._checks.registry import stage
 from .._text.fixes import for_host
 from .model import ORDER, PREPARE, Report, Row, clean, clean_fix
 
-# Findings that differ in their numbers only are one from this many on: one line of each is then no help any more.
+# Findings that differ only in their numbers are merged if there are at least this many.
 _MANY = 4
 _NUMBER = re.compile(r"\d+(?:\.\d+)?")
 _NAME = re.compile(r"(.*?)(\d+)(\D*)", re.DOTALL)
@@ -31,8 +31,8 @@ _RUNS_A_TOKEN = 6
 class Finding:
     """One finding and every host that has it.
 
-    problem is cleaned; where the hosts' own names stood in it, it says HOST and ADDRESS. fix is the number of its fix,
-    None where prepare fixes it.
+    `problem` is sanitized, with HOST and ADDRESS in place of each host's own name and address. `fix` is the number of
+    its fix, or None if prepare fixes it.
     """
 
     severity: str
@@ -43,19 +43,19 @@ class Finding:
 
 @dataclass(frozen=True)
 class Fix:
-    """What to do, and on which hosts."""
+    """A numbered fix, and the hosts that need it."""
 
     number: int
     text: FixText
     hosts: tuple[str, ...]
 
 
-# Severity, id, message and fix.
+# (severity, check id, message, fix)
 _Key = tuple[str, str, str, str]
 
 
 def findings(report: Report) -> tuple[list[Finding], list[Fix]]:
-    """All findings, worst first, and their fixes in the order to apply them."""
+    """Return all findings, most severe first, and their fixes in the order to apply them."""
     groups = _same(report)
     fixes = _fixes(groups, {place.name: place.known.address for place in report.hosts})
     return [
@@ -75,7 +75,7 @@ def findings(report: Report) -> tuple[list[Finding], list[Fix]]:
 
 
 def _same(report: Report) -> dict[_Key, list[Row]]:
-    """The rows by what they say, worst first."""
+    """Group the report's rows by severity, check, message and fix, most severe first."""
     address = {place.name: place.known.address for place in report.hosts}
     said: dict[str, set[str]] = {}
     for row in report.rows:
@@ -83,7 +83,7 @@ def _same(report: Report) -> dict[_Key, list[Row]]:
             said.setdefault(text, set()).add(row.host)
 
     def common(row: Row, text: str) -> str:
-        # What others say word for word needs no placeholder: a host may be called "a".
+        # Use placeholders only in text that is unique to one host: a host named "a" would match ordinary words.
         if len(said[text]) == 1:
             text = _without(text, row.host, address.get(row.host, ""))
         return clean(text)
@@ -97,10 +97,10 @@ def _same(report: Report) -> dict[_Key, list[Row]]:
 
 
 def _merge_numbers(groups: dict[_Key, list[Row]]) -> dict[_Key, list[Row]]:
-    """The groups, but those that differ in the numbers of what was found only as one where they are many."""
+    """Merge the groups whose messages differ only in their numbers, if there are at least _MANY of them."""
     alike: dict[_Key, list[_Key]] = {}
     for key in groups:
-        # A fix that names other numbers, such as the pid of a process, is right on its own host only.
+        # Keep different fixes apart: a fix that contains a number, such as a PID, is valid only on its own host.
         fix = "" if key[0] == PREPARE else key[3]
         blind = key[0], key[1], _NUMBER.sub("#", key[2]), fix
         alike.setdefault(blind, []).append(key)
@@ -127,7 +127,7 @@ def _without(text: str, host: str, address: str) -> str:
 
 
 def _fixes(groups: dict[_Key, list[Row]], addresses: Mapping[str, str]) -> dict[str, Fix]:
-    """The fixes by their text as it is in the keys, in the order to apply them."""
+    """Return the numbered fixes in the order to apply them, keyed by the fix text in the keys of `groups`."""
     places: dict[str, tuple[int, int]] = {}
     rows: dict[str, list[Row]] = {}
     for (severity, name, _message, fix), some in groups.items():
@@ -144,7 +144,7 @@ def _fixes(groups: dict[_Key, list[Row]], addresses: Mapping[str, str]) -> dict[
 
 
 def _shared(rows: Sequence[Row], addresses: Mapping[str, str]) -> FixText:
-    """One fix for all rows. Commands get no placeholders: if they differ, they are listed host by host."""
+    """Return one fix for all rows. Commands get no placeholders: if they differ, they are listed per host."""
     own = {row.host: clean_fix(row.problem) for row in rows}
     (host, first), *others = own.items()
     if not others:
@@ -160,7 +160,7 @@ def _shared(rows: Sequence[Row], addresses: Mapping[str, str]) -> FixText:
 
 
 def compact(names: Sequence[str], most: int) -> str:
-    """Names as in node-[1-3,7], n9: at most this many such parts, then how many more hosts."""
+    """Abbreviate host names as in "node-[1-3,7], n9". After `most` parts, only count the remaining hosts."""
     parts = _parts(names)
     shown = ", ".join(text for text, _number in parts[:most])
     more = sum(number for _text, number in parts[most:])
@@ -168,9 +168,9 @@ def compact(names: Sequence[str], most: int) -> str:
 
 
 def _parts(names: Sequence[str]) -> list[tuple[str, int]]:
-    """Each part as text and how many names are in it."""
+    """Return each part of the abbreviation as (text, number of names)."""
     matches = [_NAME.fullmatch(name) for name in names]
-    # Among n09, n10 and n11 the zero is one that fills up: all three are of one width.
+    # Detect zero padding, so that n09, n10 and n11 form one range of width 2.
     padded = {
         (match[1], match[3], len(match[2]))
         for match in matches
@@ -204,7 +204,7 @@ def _parts(names: Sequence[str]) -> list[tuple[str, int]]:
 
 
 def _runs(numbers: Iterable[int]) -> list[tuple[int, int]]:
-    """Neighbours as one: 1, 2, 3, 7 are (1, 3) and (7, 7)."""
+    """Collapse consecutive numbers into ranges: 1, 2, 3, 7 becomes (1, 3), (7, 7)."""
     runs: list[tuple[int, int]] = []
     for number in numbers:
         if runs and number == runs[-1][1] + 1:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The report as one HTML file that loads nothing: it opens from a disk, an attachment or a CI's artefacts."""
+"""Render the report as one self-contained HTML file, which works offline, as an attachment or as a CI artifact."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from .findings import compact
 from .model import BLOCK, OFF, ORDER, PASSED, PREPARE, SKIPPED, UNKNOWN, WARN
 
 _PAGE = Path(__file__).resolve().parent / "page"
-# One character a check, since 500 hosts have tens of thousands of them.
+# One character per check result keeps the file small: 500 hosts have tens of thousands of results.
 _LETTERS = {
     BLOCK: "b", PREPARE: "r", WARN: "w", PASSED: "p", UNKNOWN: "u", SKIPPED: "s", OFF: "o",
 }  # fmt: skip
@@ -36,7 +36,7 @@ _PARTS = 8
 
 
 def page(document: Mapping[str, Any]) -> str:
-    """The document of preflight.json as HTML. Nothing of it is taken for markup or script."""
+    """Render the report document as HTML. All its data is escaped."""
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(_PAGE),
         autoescape=True,
@@ -60,14 +60,17 @@ def page(document: Mapping[str, Any]) -> str:
         matrices=[{**matrix, "top": _top(matrix)} for matrix in document["matrices"]],
         style=(_PAGE / "page.css").read_text(encoding="utf-8"),
         script=script,
-        # The browser runs this script and no other, whatever a host called itself.
+        # The Content Security Policy allows only this script, so data from a host cannot inject another.
         script_hash=base64.b64encode(hashlib.sha256(script.encode()).digest()).decode(),
         data=_inert(_compact(document, places, index)),
     )
 
 
 def _verdict(document: Mapping[str, Any], places: Sequence[Mapping[str, Any]]) -> str:
-    """What follows where nothing blocks: Kubespray may start only where all that could stop it was looked at."""
+    """Return the verdict for a report without blocking findings.
+
+    It is "Kubespray may start" only if every blocking check could be evaluated.
+    """
     if not document["versions"].get("Kubespray"):
         return "No blocking findings, but Kubespray is not installed, so its requirements were not checked"
     unknown = {
@@ -82,7 +85,7 @@ def _verdict(document: Mapping[str, Any], places: Sequence[Mapping[str, Any]]) -
 
 
 def _zones(hosts: list[dict[str, Any]]) -> dict[str, list[dict[str, Any]]]:
-    """Hosts by zone: the control plane and etcd first, then what has something wrong."""
+    """Group the hosts by zone. Control plane and etcd hosts come first, then workers, then hosts without a role."""
     zones: dict[str, list[dict[str, Any]]] = {}
     for host in hosts:
         zones.setdefault(host["zone"] or _NO_ZONE, []).append(host)
@@ -94,7 +97,7 @@ def _zones(hosts: list[dict[str, Any]]) -> dict[str, list[dict[str, Any]]]:
 def _compact(
     document: Mapping[str, Any], places: list[dict[str, Any]], index: Mapping[str, int]
 ) -> dict[str, Any]:
-    """What the script needs beside what the page already shows."""
+    """Return the data that the page's script needs in addition to the rendered HTML."""
     checks = sorted(document["checks"], key=lambda name: (stage(name), name))
     reasons: dict[str, int] = {}
     rows = []
@@ -127,7 +130,7 @@ def _compact(
 
 
 def _inert(data: object) -> str:
-    """JSON that cannot end the script element that it stands in."""
+    """Serialize `data` as JSON that cannot close the <script> element that contains it."""
     text = json.dumps(data, separators=(",", ":"))
     for char in "<>&":
         text = text.replace(char, f"\\u{ord(char):04x}")
@@ -140,7 +143,7 @@ def _top(matrix: Mapping[str, Any]) -> float:
 
 
 def _heat(value: float | None, top: float) -> int:
-    """How warm a cell is, 0 to 100, by the logarithm: 0.2 and 2 ms are to differ beside one of 80."""
+    """Return a cell's heat map intensity, 0 to 100. The scale is logarithmic, so 0.2 and 2 ms differ even beside 80."""
     if value is None or value <= 0 or top <= 0:
         return 0
     return round(100 * math.log1p(value) / math.log1p(top))

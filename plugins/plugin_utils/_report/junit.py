@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The report as JUnit's XML, which CI systems show: a test suite a host, a test case a check."""
+"""Render the report as JUnit XML for CI systems: one test suite per host and one test case per check."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from .model import BLOCK, OFF, PASSED, SKIPPED, UNKNOWN
 
 
 def xml(document: Mapping[str, Any]) -> str:
-    """The document of preflight.json. Only what blocks is a failure; a warning is a passed case with an output."""
+    """Render the report document. Only blocking problems are failures; a warning is a passed case with output."""
     root = ET.Element("testsuites", name=f"k8n.cluster.{document['report']}")
     for place in [*document["others"], *document["hosts"]]:
         suite = ET.SubElement(root, "testsuite", name=place["name"])

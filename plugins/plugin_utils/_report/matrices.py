@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What was measured between hosts, as matrices that a person can look at."""
+"""Build the report's host-to-host matrices from the network measurements."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ from collections.abc import Iterable, Mapping
 
 from .model import Known, Matrix
 
-# So many hosts are still seen at a glance; of more only those that etcd and the control plane are on.
+# The most hosts that fit in a readable matrix. With more, only the control plane and etcd hosts are shown.
 _AT_A_GLANCE = 16
 _CORE = {"control plane", "etcd"}
 
 
 def matrices(between: Iterable[object], known: Mapping[str, Known]) -> tuple[Matrix, ...]:
-    """The round trips and the ports of the results that have any."""
+    """Return the matrices of round-trip times, blocked ports and failed pod probes in these results."""
     return tuple(
         matrix
         for result in between
@@ -33,19 +33,19 @@ def matrices(between: Iterable[object], known: Mapping[str, Known]) -> tuple[Mat
 
 
 def _pod_traffic(workload: object, known: Mapping[str, Known]) -> Iterable[Matrix]:
-    """Of a large cluster, the nodes of the paths with the most failures."""
+    """Return the matrix of failed pod-to-pod probes. For a large cluster, show the nodes with the worst paths."""
     failed = workload["failed_probes"] if isinstance(workload, Mapping) else {}
     paths = [(source, target) for source, row in failed.items() for target in row]
     paths.sort(key=lambda path: -failed[path[0]][path[1]])
     nodes = list(dict.fromkeys(node for path in paths for node in path))
-    # The reference host of a run with --limit is not among the known ones.
+    # In a run with --limit, the reference host is not in `known`, so the probed nodes are added.
     shown = {name: Known() for name in (*known, *nodes) if name in nodes[:_AT_A_GLANCE]}
     part = f" ({len(shown)} of {len(nodes)} nodes)" if len(shown) < len(nodes) else ""
     return _matrix(f"Failed pod-to-pod probes{part}", "", failed, shown)
 
 
 def _closed(ports: object) -> dict[str, dict[str, int]]:
-    """From each host to each other how many of the ports that were tried were not open."""
+    """Return the number of tested ports that were not open, by source and target host."""
     pairs = ports.get("pairs", {}) if isinstance(ports, Mapping) else {}
     return {
         source: {target: found["tried"] - found["open"] for target, found in targets.items()}

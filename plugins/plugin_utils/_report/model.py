@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a preflight found: every place that was looked at, and what each check said of it."""
+"""The data model of a report: every place (host, control node, inventory, cluster) with its check results."""
 
 from __future__ import annotations
 
@@ -20,21 +20,21 @@ from .._checks.model import Judged
 from .._checks.registry import fixed_by
 from . import results
 
-# What a row says of a problem, worst first.
+# The severities of a problem, worst first. PREPARE marks a blocking problem that the prepare role fixes.
 BLOCK, PREPARE, WARN = "block", "prepare", "warn"
 ORDER = {BLOCK: 0, PREPARE: 1, WARN: 2}
-# What a check can say else.
+# The statuses of a check that found no problem.
 PASSED, UNKNOWN, SKIPPED, OFF = "passed", "unknown", "skipped", "off"
 CONTROLLER, INVENTORY, CLUSTER = "(controller)", "(inventory)", "(cluster)"
-# Groups of Kubespray, to what a person calls such a host.
+# Kubespray's groups, and the role names that reports show for them.
 ROLES = {"kube_control_plane": "control plane", "etcd": "etcd", "kube_node": "worker"}
-# What of a probe's result was measured; the rest is what checks said, and Ansible's own.
+# The keys of a probe result that hold measurements. The other keys are check results or Ansible's own.
 _MEASURED = ("python", "latency", "sudo", "hostname", "sshd", "host")
 
 
 @dataclass(frozen=True)
 class Row:
-    """One problem of one place; severity is block, prepare or warn."""
+    """One problem of one place. `severity` is block, prepare or warn."""
 
     host: str
     severity: str
@@ -43,7 +43,7 @@ class Row:
 
 @dataclass(frozen=True)
 class Known:
-    """What the inventory says of a host; zone is empty where it says nothing."""
+    """A host's groups, zone and address from the inventory. `zone` is empty if it is not set."""
 
     groups: tuple[str, ...] = ()
     zone: str = ""
@@ -56,10 +56,10 @@ class Known:
 
 @dataclass(frozen=True)
 class Place:
-    """A host, or (controller), (inventory) or (cluster), and what the checks said of it.
+    """A host, or "(controller)", "(inventory)" or "(cluster)", with its check results.
 
-    fixed_by_prepare has the ids of the problems that prepare fixes there; measured is what node_probe returned beside
-    them.
+    `fixed_by_prepare` has the ids of the problems that prepare will fix there. `measured` has node_probe's
+    measurements.
     """
 
     name: str
@@ -80,7 +80,7 @@ class Place:
 
     @property
     def worst(self) -> str:
-        """The worst severity, or passed; unknown where no check said anything."""
+        """The worst severity of any problem; otherwise passed, or unknown if no check could be evaluated."""
         if self.judged.problems:
             return min((row.severity for row in self.rows), key=ORDER.__getitem__)
         return PASSED if self.judged.passed or not self.judged.unknown else UNKNOWN
@@ -88,7 +88,7 @@ class Place:
 
 @dataclass(frozen=True)
 class Matrix:
-    """Values between hosts: values[i][j] is from rows[i] to columns[j], None where nothing is known."""
+    """Host-to-host measurements: values[i][j] is from rows[i] to columns[j], or None if it was not measured."""
 
     title: str
     unit: str
@@ -99,12 +99,12 @@ class Matrix:
 
 @dataclass(frozen=True)
 class Run:
-    """What belongs to no place: when, with what, and what the cluster is to be.
+    """Information about the run as a whole.
 
-    started is ISO 8601 in UTC; left_out are hosts of the cluster that were not looked at; quorum is what the module
-    quorum returned and settings what kubespray_settings did, None where there is nothing; report is the playbook whose
-    report it is. host_levels has those of each host with its own, and levels counts for all else. between is how much
-    was measured between hosts, None where nothing was.
+    `started` is ISO 8601 in UTC. `left_out` are the cluster hosts that were not checked. `quorum` and `settings` are
+    the results of the quorum and kubespray_settings modules, or None. `levels` are the default check levels, and
+    `host_levels` those of hosts that override them. `between` summarizes the network test, or is None if it did not
+    run. `report` is the name of the playbook that produced the report.
     """
 
     started: str = ""
@@ -126,7 +126,7 @@ class Run:
 
 @dataclass(frozen=True)
 class Report:
-    """All that was looked at: the hosts in the order of the inventory, and others before them."""
+    """A whole report. `hosts` are in inventory order; `others` are the places that are not hosts."""
 
     others: tuple[Place, ...]
     hosts: tuple[Place, ...]
@@ -138,7 +138,7 @@ class Report:
 
     @property
     def rows(self) -> list[Row]:
-        """Every problem, worst first."""
+        """Every problem, most severe first."""
         rows = [row for place in self.places for row in place.rows]
         return sorted(rows, key=lambda row: ORDER[row.severity])
 
@@ -152,7 +152,7 @@ class Report:
 
     @property
     def own_levels(self) -> list[tuple[Mapping[str, str], list[str]]]:
-        """Levels that are others than those that count for all else, each with the hosts that have them."""
+        """Each set of check levels that differs from the run's defaults, with the hosts that use it."""
         found: list[tuple[Mapping[str, str], list[str]]] = []
         for place in self.hosts:
             levels = self.run.levels_of(place.name)
@@ -177,13 +177,15 @@ def build(
     settings: object = None,
     fixed_ids: Mapping[str, Collection[str] | None] | None = None,
 ) -> Report:
-    """Collect what the checks returned.
+    """Build a report from the registered results of the checks.
 
-    probes maps a host to the result of its node_probe. fixed_by_prepare maps a host to the parts of the role prepare
-    that run there next: a problem that one of them fixes does not block. inventory is the result of quorum and
-    controller that of controller_check, None where they are no part of the run; between are the results of the checks
-    between hosts; settings is the result of kubespray_settings. A result that is not a check's, because the task
-    itself failed, is a problem. fixed_ids maps a host to the ids of further problems that prepare fixes.
+    `probes` maps each host to its node_probe result. `fixed_by_prepare` maps a host to the parts of the prepare role
+    that will run there; a problem that one of them fixes does not block. `fixed_ids` maps a host to the ids of further
+    problems that prepare fixes.
+
+    `inventory` and `controller` are the results of quorum and controller_check, or None if they did not run. `between`
+    are the results of the checks between hosts, and `settings` is that of kubespray_settings. A task that failed
+    without returning check results is reported as a problem.
     """
     run = run or Run()
     found = {host: results.of_host(result) for host, result in probes.items()}
@@ -226,11 +228,11 @@ def _measured(result: object) -> dict[str, Any]:
 
 
 def clean_fix(problem: Problem) -> Fix:
-    """The fix of a problem, with line breaks only around its commands."""
+    """Return the problem's fix, sanitized so that it has line breaks only around its commands."""
     fix = fix_of(problem)
     return Fix(clean(fix.text), fix.commands)
 
 
 def clean(text: str) -> str:
-    """What a host sent, without anything that a terminal would obey or a file format refuse."""
+    """Replace unprintable characters with spaces, so that host data is safe for terminals and report files."""
     return "".join(char if char.isprintable() else " " for char in text)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The registered results of the checks: what each said, or that its task failed before it could say anything."""
+"""Parse the registered results of the check tasks. A task that failed without results becomes a problem."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .._checks.model import Judged, Skipped, Unknown
 
 
 def of_host(result: object) -> Judged:
-    """What node_probe or cluster_check said of a host."""
+    """Parse a host's result from node_probe or cluster_check."""
     return _judged_or(
         result,
         block(
@@ -31,7 +31,7 @@ def of_host(result: object) -> Judged:
 
 
 def of_controller(result: object) -> Judged:
-    """What controller_check said."""
+    """Parse the result of controller_check."""
     return _judged_or(
         result,
         block(
@@ -43,7 +43,7 @@ def of_controller(result: object) -> Judged:
 
 
 def of_inventory(result: object) -> Judged:
-    """What quorum said."""
+    """Parse the result of the quorum module."""
     return _judged_or(
         result,
         block(
@@ -55,12 +55,12 @@ def of_inventory(result: object) -> Judged:
 
 
 def of_settings(result: object) -> Judged:
-    """What kubespray_settings said of the user's own settings."""
+    """Parse the findings of kubespray_settings about the user's settings."""
     return _judged(result) or Judged()
 
 
 def of_between(result: object) -> Iterator[tuple[str | None, Judged]]:
-    """What a check between hosts said, host by host; what belongs to none comes with the name None."""
+    """Yield (host, results) from a check between hosts. The host is None for results about the whole cluster."""
     given = result.get("hosts") if isinstance(result, Mapping) else None
     if isinstance(result, Mapping) and isinstance(given, Mapping):
         for name, said in [*given.items(), (None, result.get("cluster"))]:
@@ -77,12 +77,12 @@ def of_between(result: object) -> Iterator[tuple[str | None, Judged]]:
 
 
 def _judged_or(result: object, failed: Problem) -> Judged:
-    """What a check returned; where its task failed before, only that."""
+    """Return the parsed check results, or only the problem `failed` if the task returned none."""
     return _judged(result) or Judged([failed])
 
 
 def _judged(result: object) -> Judged | None:
-    """What a check returned; None where that is not what a check returns."""
+    """Parse a task result as check results. Return None if it has another format."""
     given = result.get("problems") if isinstance(result, Mapping) else None
     if not isinstance(result, Mapping) or not isinstance(given, list):
         return None
@@ -92,7 +92,7 @@ def _judged(result: object) -> Judged | None:
         [dict(problem) for problem in given],  # type: ignore[misc]  # as _is_problem has seen
         [name for name in _list(result.get("passed")) if isinstance(name, str)],
         [Unknown(*pair) for pair in _reasons(result.get("unknown"))],
-        # A task's own result may have no key "skipped": Ansible takes the task for skipped then.
+        # At the top level of a task result the key is "not_applicable": "skipped" would mark the whole task as skipped.
         [
             Skipped(*pair)
             for key in ("skipped", "not_applicable")

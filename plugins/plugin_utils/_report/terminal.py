@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The report as lines for a terminal: what is wrong where, then what to do about it."""
+"""Render the report for a terminal: the findings by host, then the fixes."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from .model import BLOCK, PREPARE, WARN, Report, clean
 
 _LEAST_WIDTH = 60
 _WIDEST_NAME = 24
-# Beyond this a terminal helps nobody; preflight.html has all of them.
+# More rows are unreadable in a terminal; the HTML report has them all.
 _MOST_ROWS = 100
 _PARTS_IN_A_CELL = 4
 _PARTS_IN_A_LINE = 12
@@ -32,15 +32,15 @@ _MOST_REASONS = 12
 _NAMED_CHECKS = 3
 
 
-# A problem by the place that has it and its check.
+# Problems that were already reported, as (place, check id) pairs.
 Told = Collection["tuple[str, str]"]
 
 
 def table(report: Report, width: int, before: Told | None = None, brief: bool = False) -> str:
-    """The report in lines of at most width characters, except for commands; widths below 60 are taken as 60.
+    """Return the report wrapped to `width` characters (at least 60). Commands are not wrapped.
 
-    before are the problems that an earlier report of the same run has told: those that do not block are not told again,
-    and those that are gone are. brief: unknown checks are only counted.
+    `before` has the problems in an earlier report of the same run: those that do not block are not repeated in full,
+    and those that are resolved are listed. If `brief` is true, unknown checks are only counted.
     """
     width = max(width, _LEAST_WIDTH)
     found, fixes = findings(report)
@@ -65,7 +65,7 @@ def table(report: Report, width: int, before: Told | None = None, brief: bool = 
 
 
 def cause(report: Report) -> str:
-    """The blocking finding to fix first, with its fix. There must be one."""
+    """Return the blocking finding to fix first, with its fix. The report must have a blocking finding."""
     found, fixes = findings(report)
     first, *others = sorted(
         (each for each in found if each.severity == BLOCK), key=lambda each: each.fix or 0
@@ -80,7 +80,7 @@ def cause(report: Report) -> str:
 
 
 def remainder(report: Report, others: int) -> list[str]:
-    """One line that counts what the last screen leaves out, if anything."""
+    """Return a line that counts the findings omitted from the final screen, or no line if there are none."""
     unknown = sum(len(place.judged.unknown) for place in report.places)
     numbers = ((others, "more blocking finding"), (unknown, "unknown check"))
     parts = [counted(number, noun) for number, noun in numbers if number]
@@ -88,7 +88,7 @@ def remainder(report: Report, others: int) -> list[str]:
 
 
 def _renumbered(found: list[Finding], fixes: list[Fix]) -> tuple[list[Finding], list[Fix]]:
-    """The findings with those fixes that are theirs, counted from 1 on."""
+    """Drop the fixes that no finding refers to, and renumber the rest from 1."""
     wanted = {each.fix for each in found}
     kept = [fix for fix in fixes if fix.number in wanted]
     numbers = {fix.number: number for number, fix in enumerate(kept, 1)}
@@ -103,10 +103,10 @@ def _was_told(finding: Finding, before: Told) -> bool:
 
 
 def _since(report: Report, before: Told, found: list[Finding], new: list[Finding]) -> Iterator[str]:
-    """What has changed since the earlier report, and what is left of it that is not told again."""
+    """Yield sentences that list the problems resolved since the earlier report, and those that remain."""
     now = {(row.host, row.problem["id"]) for row in report.rows}
     now |= {(place.name, each.id) for place in report.places for each in place.judged.unknown}
-    # Of a host that has failed since, nothing is known.
+    # A host that has failed since then has no results, so its problems must not count as resolved.
     silent = {place.name for place in report.hosts if not place.judged.passed}
     gone: dict[str, list[str]] = {}
     for host, name in before:
@@ -124,11 +124,11 @@ def _since(report: Report, before: Told, found: list[Finding], new: list[Finding
 
 
 def _rows(found: list[Finding], width: int) -> Iterator[str]:
-    # What the same hosts have stays together, at the place of its worst.
+    # Keep the findings of the same hosts together, at the position of their most severe one.
     first = {each.hosts: place for place, each in reversed([*enumerate(found)])}
     shown = sorted(found, key=lambda each: first[each.hosts])[:_MOST_ROWS]
     cells = [compact(each.hosts, _PARTS_IN_A_CELL) for each in shown]
-    # Names are below each other where there are several.
+    # Size the column for one name per line.
     longest = max(len(line) for cell in cells for line in cell.replace(", ", ",\n").split("\n"))
     name_width = min(max(len("HOST"), longest), _WIDEST_NAME)
     fix_width = max(3, len(str(len(found))))
@@ -176,7 +176,7 @@ def _footer(report: Report, brief: bool) -> Iterator[str]:
     }
     if passed or unknown:
         yield f"Checks: {passed} passed" + (f", {len(unknown)} unknown." if unknown else ".")
-    # One line a reason: a host without root gives the same one for many checks.
+    # Print one line per reason: a host without root access gives the same reason for many checks.
     reasons: dict[str, list[tuple[str, str]]] = {}
     if brief and unknown:
         yield "The report and -v list the unknown checks."
@@ -227,11 +227,11 @@ def _headline(report: Report) -> str:
 
 
 def _unknown(report: Report) -> str:
-    """How many checks could not be made, and the reason of the most of them."""
+    """Return a sentence with the number of checks that could not run, and the most common reason."""
     reasons = Counter(
         clean(each.reason).rstrip(".") for place in report.places for each in place.judged.unknown
     )
-    # Of a cluster that runs the table below says it.
+    # In a verify report, the table that follows explains the unknown checks.
     if not reasons or report.run.report != "preflight":
         return ""
     (most, _count), *others = reasons.most_common()

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The become password and the command of sudo, found where Ansible itself would find them."""
+"""Resolve the become password and the sudo command in the same way as Ansible."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from ansible import constants as C
 from ansible import errors
 from ansible.plugins.loader import become_loader, shell_loader
 
-# A variable that is set to omit; ansible-core 2.17 and 2.18 have no such exception.
+# Raised for a variable that is set to `omit`. ansible-core 2.17 and 2.18 do not have this exception.
 _Omitted: Any = getattr(errors, "AnsibleValueOmittedError", ())
 
 
 class Secret(str):
-    """A text that does not show itself when the dictionary around it is printed.
+    """A string whose repr() is masked, so that printing a dictionary does not reveal it.
 
-    Ansible prints the arguments of a module with ANSIBLE_DEBUG=1, no_log or not.
+    With ANSIBLE_DEBUG=1, Ansible prints a module's arguments regardless of no_log.
     """
 
     __slots__ = ()
@@ -35,10 +35,10 @@ class Secret(str):
 
 
 class Way(NamedTuple):
-    """How Ansible becomes root with sudo on a host."""
+    """The password and command with which Ansible runs sudo on a host."""
 
     password: str | None
-    # The program with its options, but for those that forbid to ask.
+    # The sudo binary and its options, without -n (--non-interactive).
     command: list[str]
 
 
@@ -49,24 +49,24 @@ def sudo_way(
     variables: Mapping[str, Any],
     template: Callable[[Any], Any],
 ) -> Way:
-    """The password that Ansible would give to sudo on this host, or None, and the command that it would run.
+    """Return the password (or None) and the command that Ansible would use for sudo on this host.
 
-    active: the become plugin of the task, None without become; method: the become method in
-    force; prompted: what --ask-become-pass or --become-password-file gave; variables: those of
-    the host; template: a templar's template method.
+    `active` is the task's become plugin, or None without become. `method` is the effective become method. `prompted` is
+    the password from --ask-become-pass or --become-password-file. `variables` are the host's variables, and `template`
+    is a templar's template method.
     """
     if active is None:
         if method not in ("sudo", "ansible.builtin.sudo"):
             return Way(None, ["sudo"])
-        # As TaskExecutor does for a task with become: the plugin's own definitions say which
-        # variables, environment variables and ini keys hold the password.
+        # Set the options as TaskExecutor does for a task with become: the plugin itself defines which variables,
+        # environment variables and ini keys hold the password.
         active = become_loader.get("sudo")
         active.set_options(
             task_keys={"become_pass": prompted} if prompted else {},
             var_options=option_variables("become", active, variables, template),
         )
     elif active.name != "sudo":
-        # The password of su, say, is root's and not for sudo.
+        # Another method's password is not valid for sudo; su, for example, takes root's password.
         return Way(None, ["sudo"])
     password = active.get_option("become_pass")
     command = [
@@ -83,7 +83,7 @@ def is_sudo(method: str) -> bool:
 def become_plugin(
     method: str, prompted: str | None, variables: Mapping[str, Any], template: Callable[[Any], Any]
 ) -> Any:
-    """The become plugin as a task with become would have it. Raises AnsibleError."""
+    """Return the become plugin, configured as for a task with become. Raises AnsibleError."""
     plugin = become_loader.get(method)
     if plugin is None:
         raise errors.AnsibleError("no such become plugin is installed")
@@ -95,7 +95,7 @@ def become_plugin(
 
 
 def _may_ask(flags: Sequence[str]) -> Iterator[str]:
-    """Options of sudo without the one that forbids it to ask, as Ansible does it where it has a password."""
+    """Yield the sudo flags without -n (--non-interactive), which Ansible also removes if it has a password."""
     for flag in flags:
         if flag.startswith("--"):
             if flag != "--non-interactive":
@@ -107,12 +107,13 @@ def _may_ask(flags: Sequence[str]) -> Iterator[str]:
 
 
 def logs_in_as_root(variables: Mapping[str, Any], remote_user: str | None, uid: int) -> bool:
-    """Whether tasks without become run as root on the host with these variables.
+    """Return whether tasks without become run as root on the host with these variables.
 
-    remote_user is that of the command line or the ansible.cfg, uid whose this process is: where nobody names a user,
-    ssh takes the one that it runs as, unless ~/.ssh/config names one, which preflight sees on the host.
+    `remote_user` comes from the command line or ansible.cfg, and `uid` is this process's user ID. If no user is
+    configured, ssh logs in as the local user. A user set in ~/.ssh/config is not detected here, but preflight sees it
+    on the host.
     """
-    names = ("ansible_ssh_user", "ansible_user")  # in Ansible's order
+    names = ("ansible_ssh_user", "ansible_user")  # in Ansible's order of precedence
     user = next((variables[name] for name in names if name in variables), remote_user)
     if variables.get("ansible_connection") == "local" or not user:
         return uid == 0
@@ -120,7 +121,7 @@ def logs_in_as_root(variables: Mapping[str, Any], remote_user: str | None, uid: 
 
 
 def knows_wrapped_prompt() -> bool:
-    """Whether this ansible-core finds its prompt within the one that sudo-rs makes of it."""
+    """Return whether this ansible-core recognizes its password prompt when sudo-rs wraps it in other text."""
     plugin = become_loader.get("sudo")
     plugin.set_options(direct={"become_pass": "any"})
     shell = shell_loader.get("sh")
@@ -131,7 +132,7 @@ def knows_wrapped_prompt() -> bool:
 def option_variables(
     kind: str, plugin: Any, variables: Mapping[str, Any], template: Callable[[Any], Any]
 ) -> dict[str, Any]:
-    """Those variables that a plugin of this kind takes its options from, as it wants them."""
+    """Return the templated values of the variables that the plugin reads its options from, for set_options()."""
     values = {}
     for name in C.config.get_plugin_vars(kind, plugin._load_name):
         if name in variables:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A channel through the very SSH connection that Ansible uses."""
+"""Open a byte channel to a remote command over the SSH connection that Ansible uses."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from typing import Any
 
 from .latency import ChannelError
 
-# For the start of the channel (which may be a login of its own) and for each answer.
+# Timeouts for opening the channel (which may need a new SSH login) and for each response.
 _OPEN_SECONDS = 30.0
 _ANSWER_SECONDS = 10.0
 _END_SECONDS = 2.0
@@ -29,10 +29,9 @@ _PATH_WORD = b"ControlPath="
 
 
 def channel_command(connection: Any, remote: str = "exec cat") -> list[bytes] | None:
-    """The ssh command, as Ansible's ssh plugin builds it, that opens a channel to a remote command.
+    """Return the ssh command line, as Ansible's ssh plugin builds it, that runs `remote` on the host.
 
-    None where it cannot be used: it would have to log in with a password, for which there is
-    nobody to ask, because no connection is open.
+    Return None if the host needs a password and no connection is open, because the channel cannot enter one.
     """
     if _needs_password(connection) and not is_open(connection):
         return None
@@ -40,17 +39,17 @@ def channel_command(connection: Any, remote: str = "exec cat") -> list[bytes] | 
 
 
 def is_open(connection: Any) -> bool:
-    """Whether ssh keeps a connection to the host open, so that a command needs no login."""
+    """Return whether a persistent SSH connection to the host is open, so that a command needs no new login."""
     check = _command(connection, "-O", "check", _host(connection))
     paths = [word[len(_PATH_WORD) :].strip(b'"') for word in check if word.startswith(_PATH_WORD)]
-    # What ssh has to fill in only ssh can fill in. For the others a process less for each host.
+    # Test the control socket directly, which saves a process per host. Only ssh can expand a path with % tokens.
     if len(paths) == 1 and b"%" not in paths[0]:
         return _listens(paths[0])
     return _is_open(check)
 
 
 def _host(connection: Any) -> str:
-    """The host's address, put where the ssh plugin puts it before it builds a command."""
+    """Return the host's address, and set connection.host as the ssh plugin does before it builds a command."""
     connection.host = connection.get_option("host") or connection._play_context.remote_addr
     return str(connection.host)
 
@@ -72,7 +71,7 @@ def _needs_password(connection: Any) -> bool:
 def _command(connection: Any, *words: str) -> list[bytes]:
     executable = connection.get_option("ssh_executable")
     command: list[bytes] = connection._build_command(executable, "ssh", *words)
-    # Up to ansible-core 2.18 a password puts sshpass in front, with a pipe made for it.
+    # With a password, ansible-core 2.18 and earlier prepend sshpass and open a pipe for it. Remove both.
     if command[0] == b"sshpass":
         for descriptor in connection.sshpass_pipe:
             os.close(descriptor)
@@ -96,10 +95,10 @@ def _is_open(check: Sequence[bytes]) -> bool:
 
 
 class Channel:
-    """A process whose standard input comes back on its standard output. Use it in a with."""
+    """A subprocess with pipes to its stdin and stdout. Use it as a context manager."""
 
     def __init__(self, command: Sequence[bytes]) -> None:
-        """Start the command. Raises ChannelError where that is not possible."""
+        """Start the command. Raises ChannelError on failure."""
         try:
             self._process = subprocess.Popen(
                 command,
@@ -107,7 +106,7 @@ class Channel:
                 stdout=subprocess.PIPE,
                 stderr=subprocess.DEVNULL,
                 bufsize=0,
-                # No terminal, so that ssh can never stop to ask a person.
+                # Detach from the terminal, so that ssh can never block on a prompt.
                 start_new_session=True,
             )
         except OSError as exc:
@@ -129,19 +128,19 @@ class Channel:
             self._process.wait()
 
     def send(self, data: bytes) -> None:
-        """Write all of it. Raises ChannelError if the channel is closed or stops accepting data."""
+        """Write all of `data`. Raises ChannelError if the channel is closed or stops accepting data."""
         stdin = self._process.stdin
         try:
             while stdin and data:
                 if not select.select([], [stdin], [], _OPEN_SECONDS)[1]:
                     raise ChannelError("the host stopped reading from the channel")
-                # A writable pipe takes this much without blocking.
+                # A writable pipe accepts PIPE_BUF bytes without blocking.
                 data = data[stdin.write(data[: select.PIPE_BUF]) :]
         except OSError as exc:
             raise ChannelError(str(exc)) from exc
 
     def receive(self) -> bytes:
-        """Wait for what comes next. Raises ChannelError if nothing does."""
+        """Return the next bytes. Raises ChannelError on a timeout or if the channel is closed."""
         data = self._next(self._deadline)
         if not data:
             raise ChannelError("the channel was closed")
@@ -149,7 +148,7 @@ class Channel:
         return data
 
     def _next(self, deadline: float) -> bytes:
-        """What comes next, nothing at the end."""
+        """Return the next bytes, or b"" at end of file. Raises ChannelError after `deadline`."""
         stdout = self._process.stdout
         left = max(0.0, deadline - time.monotonic())
         if stdout is None or not select.select([stdout], [], [], left)[0]:
@@ -157,9 +156,9 @@ class Channel:
         return os.read(stdout.fileno(), 65536)
 
     def receive_all(self, most: int, seconds: float) -> bytes:
-        """Wait for all that comes until the other end closes.
+        """Read until the other end closes the channel.
 
-        Raises ChannelError if that is more than so many bytes, or takes longer.
+        Raises ChannelError after more than `most` bytes, or after `seconds`.
         """
         end = time.monotonic() + seconds
         parts: list[bytes] = []

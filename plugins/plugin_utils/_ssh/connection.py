@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Measure the connection of a task."""
+"""Measure the login time and round-trip times of a task's connection."""
 
 from __future__ import annotations
 
@@ -26,16 +26,16 @@ from .._text import origins
 from .channel import Channel, channel_command, is_open
 from .latency import ChannelError, Measured, Timeouts, ping_pong
 
-# How much longer than the connection's timeout the ssh plugin waits for a become.
+# The ssh plugin waits for become this much longer than the connection timeout.
 _BECOME_EXTRA_SECONDS = 2
 _MARK = "k8n-cluster-shell-works"
 
 
 class ShellError(Exception):
-    """The host lets the login in, and then its shell does not run a command."""
+    """The SSH login succeeded, but the user's shell does not run commands."""
 
     def as_problem(self, user: str | None) -> Problem:
-        """This as a finding of the check."""
+        """Convert this error to a probe_failed problem."""
         login = f"The SSH user {user}" if user else "The SSH user"
         said = str(self).rstrip(".")
         fix = Fix(
@@ -59,11 +59,12 @@ def measure(
     reconnect: bool,
     through: Callable[[Any, int], list[float]],
 ) -> Measured:
-    """Measure the connection; execute runs a shell command through it, without become.
+    """Measure the connection. `execute` runs a shell command over it, without become.
 
-    With reconnect a new one is made; else only where none is open, and connect_seconds is None where one was.
-    through: through_channel, or what does the same and more with the channel.
-    Raises Ansible's own AnsibleConnectionFailure where there is no connection, and ShellError.
+    The login is timed if `reconnect` is true or no connection is open; otherwise connect_seconds is None. `through`
+    measures the round trips: through_channel, or a replacement that also uses the channel for other work.
+
+    Raises AnsibleConnectionFailure if the host is unreachable, and ShellError.
     """
     name = connection.transport
     timeouts = timeouts_of(connection)
@@ -83,7 +84,7 @@ def measure(
 
 
 def _run_command(execute: Callable[[str], dict[str, Any]]) -> float:
-    """Time one command that does nothing, in seconds."""
+    """Run a trivial command and return its duration in seconds. Raises ShellError."""
     started = time.perf_counter()
     done = execute(f"echo {_MARK}")
     seconds = time.perf_counter() - started
@@ -94,7 +95,7 @@ def _run_command(execute: Callable[[str], dict[str, Any]]) -> float:
 
 
 def through_channel(connection: Any, samples: int) -> list[float]:
-    """Round trips in seconds, or nothing where there is no channel."""
+    """Return round-trip times in seconds, or [] if no channel can be opened."""
     command = channel_command(connection)
     if command is None:
         return []
@@ -106,7 +107,7 @@ def through_channel(connection: Any, samples: int) -> list[float]:
 
 
 def timeouts_of(connection: Any) -> Timeouts:
-    """The timeouts in force for a connection plugin."""
+    """Return the effective timeouts of a connection plugin."""
     try:
         seconds = float(connection.get_option("timeout"))
     except KeyError:
@@ -116,10 +117,9 @@ def timeouts_of(connection: Any) -> Timeouts:
 
 
 def _timeout_origin(connection: Any, seconds: float) -> str:
-    """Where the timeout was set."""
+    """Return where the timeout was set."""
     value, origin = connection.get_option_and_origin("timeout")
-    # What came by way of the play context is called a keyword, which it is not. And
-    # ansible-core 2.17 does not know of variables here.
+    # Ansible misreports a value from the play context as a keyword, and ansible-core 2.17 ignores variables here.
     if value == seconds and not str(origin).startswith("keyword"):
         return str(origin)
     if context.CLIARGS.get("timeout"):

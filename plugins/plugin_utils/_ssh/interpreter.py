@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The Python of a host that Ansible would run a module with, without the two commands that it spends on finding it."""
+"""Determine a host's Python interpreter as Ansible would, but without its two discovery commands."""
 
 from __future__ import annotations
 
@@ -15,19 +15,19 @@ from typing import Any
 
 from ansible import constants as C
 
-# The fact that Ansible keeps what it found in.
+# The fact in which Ansible caches the discovered interpreter.
 FACT = "discovered_interpreter_python"
 _MODES = ("", "auto", "auto_silent")
 
 
 def interpreter(variables: Mapping[str, Any], template: Callable[[Any], Any]) -> str | None:
-    """The interpreter's path where it is known, and None where it is to be looked for: see search().
+    """Return the interpreter's path, or None if it must be discovered with search().
 
-    As ansible-core's module_common does it, but for auto_legacy, which was a mode up to 2.20: taken for a path here.
-    variables: those of the host; template: a templar's template method.
+    This follows ansible-core's module_common, except that auto_legacy (a mode up to 2.20) is treated as a path.
+    `variables` are the host's variables, and `template` is a templar's template method.
     """
     configured = C.config.get_config_value("INTERPRETER_PYTHON", variables=variables)
-    # In this order: what strip() returns is no template any more from 2.19 on.
+    # Template first: from ansible-core 2.19 on, the result of strip() is no longer trusted as a template.
     python = str(template(configured) or "").strip()
     if python not in _MODES:
         return python
@@ -36,6 +36,6 @@ def interpreter(variables: Mapping[str, Any], template: Callable[[Any], Any]) ->
 
 
 def search(variables: Mapping[str, Any]) -> str:
-    """What a POSIX shell finds it with: the first there is, as ansible-core's interpreter_discovery takes it."""
+    """Return a POSIX shell command that prints the first available Python, in ansible-core's discovery order."""
     names = C.config.get_config_value("INTERPRETER_PYTHON_FALLBACK", variables=variables)
     return " || ".join(f"command -v {shlex.quote(name)}" for name in names)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What SSH latency means for a run of Ansible: the arithmetic and the judgement."""
+"""Compute SSH latency statistics and evaluate them against the thresholds and timeouts."""
 
 from __future__ import annotations
 
@@ -19,21 +19,21 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 from .._text import origins
 from .._text.fixes import extended
 
-# The least timeout to recommend, and how many times a login it must hold.
+# The recommended timeout is at least this many seconds, and at least this multiple of the login time.
 _LEAST_TIMEOUT = 30
 _LOGINS_IN_TIMEOUT = 10
-# A timeout that does not even hold this many logins is too short.
+# A timeout below this multiple of the login time is reported as too short.
 _LOGINS_WANTED = 3
 _TIMEOUT = origins.Key("defaults", "timeout")
-# The login shell may greet first, so what is waited for is a line that nobody else says.
+# A unique line to wait for, because the login shell may print a banner first.
 TOKEN = b"k8n-cluster-echo\n"
 
 
 class Timeouts(NamedTuple):
-    """The timeouts in force, in seconds; None where the connection has none.
+    """The effective timeouts in seconds; None if the connection plugin has none.
 
-    connection is the one for logging in and origin says where it was set; become is how long
-    Ansible waits for the prompt or the success of a become.
+    `connection` is the login timeout, and `origin` is where it was set. `become` is how long Ansible waits for the
+    become prompt or for become to succeed.
     """
 
     connection: float | None
@@ -42,7 +42,7 @@ class Timeouts(NamedTuple):
 
 
 class Measured(NamedTuple):
-    """What was measured. connect_seconds and the round trips (seconds) have no values if local."""
+    """Connection measurements in seconds. For a local connection, the login time and round trips are empty."""
 
     connection: str
     local: bool
@@ -53,7 +53,7 @@ class Measured(NamedTuple):
 
 
 class ChannelError(Exception):
-    """The channel does not carry bytes to and fro."""
+    """The channel failed, timed out or returned unexpected data."""
 
 
 def ping_pong(
@@ -63,10 +63,10 @@ def ping_pong(
     clock: Callable[[], float],
     strict: bool = False,
 ) -> list[float]:
-    """Time round trips, in seconds, through a channel whose other end sends back what it gets.
+    """Return round-trip times in seconds, measured through a channel whose other end echoes its input.
 
-    receive returns what has come, at least one byte, within a bound of its own. strict: nobody may have greeted first.
-    Raises ChannelError (also from send and receive) where nothing or something else comes back.
+    `receive` must return at least one byte and enforce its own timeout. If `strict` is true, no output may precede the
+    first echo. Raises ChannelError if the echo is missing or wrong; `send` and `receive` may raise it too.
     """
     send(TOKEN)
     heard = b""
@@ -87,7 +87,7 @@ def ping_pong(
 
 
 def spread(seconds: Sequence[float]) -> dict[str, float]:
-    """min, median, p95 and max of durations in seconds, as milliseconds."""
+    """Return the min, median, p95 and max of the durations, converted from seconds to milliseconds."""
     figures = {
         "min": min(seconds),
         "median": statistics.median(seconds),
@@ -100,14 +100,14 @@ def spread(seconds: Sequence[float]) -> dict[str, float]:
 
 
 def recommended_timeout(connect_seconds: float) -> int:
-    """A timeout in seconds that holds ten logins, rounded up to tens, and is at least 30."""
+    """Return ten times the login time, rounded up to a multiple of 10 s, and at least 30 s."""
     return max(_LEAST_TIMEOUT, math.ceil(connect_seconds * _LOGINS_IN_TIMEOUT / 10) * 10)
 
 
 def judge(
     measured: Measured, max_connect_seconds: float, max_rtt_ms: float
 ) -> tuple[dict[str, Any], list[Problem]]:
-    """The values that ssh_latency returns, and the problems."""
+    """Return the result values of ssh_latency, and the problems found."""
     connect, timeouts = measured.connect_seconds, measured.timeouts
     rtt = spread(measured.round_trips) if measured.round_trips else None
     recommended = None if connect is None else recommended_timeout(connect)
@@ -124,10 +124,10 @@ def judge(
     problems = []
     if connect is not None and connect > max_connect_seconds:
         problems.append(_slow_connect(connect, max_connect_seconds))
-    # The time of whole commands holds more than the network and is no measure of it.
+    # Evaluate only channel round trips: the duration of a whole command includes more than network latency.
     if rtt and measured.method == "channel" and rtt["median"] > max_rtt_ms:
         problems.append(_high_rtt(rtt["median"], max_rtt_ms))
-    # No timeout, or one of 0, never ends a login.
+    # A timeout of None or 0 means no limit.
     if connect is not None and 0 < (timeouts.connection or 0) < _LOGINS_WANTED * connect:
         problems.append(_timeout_short(connect, timeouts, recommended_timeout(connect)))
     return values, problems

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Why a module did not run on a host that lets the login in."""
+"""Explain why a module failed to run on a host although the SSH login succeeded."""
 
 from __future__ import annotations
 
@@ -28,23 +28,23 @@ _NO_PYTHON = re.compile(
     r"python[\d.]*'?: (\S+: )?(not found|command not found|No such file or directory)"
     r"|module interpreter '[^']*' was not found"
 )
-# What ansible-core says, and what Python says where it is too old to even read ansible-core.
+# ansible-core's own messages, and the SyntaxError of a Python that is too old to parse ansible-core.
 _OLD_PYTHON = re.compile(r"requires a minimum of Python|Ansible requires Python|^SyntaxError: ")
-# What Python says where Ansible has no place to unpack a module in.
+# Python's errors if Ansible has no directory or disk space to unpack a module.
 _NO_ROOM = re.compile(r"No usable temporary directory|No space left on device")
 _NO_TMPDIR = "Failed to create temporary directory"
 _TMPDIR_RESULT = re.compile(r"exited with result \d+.*", re.DOTALL)
 
 
 def one_line(text: str) -> str:
-    """The last line of a text that says something, without its full stop; "" if there is none."""
+    """Return the last meaningful line of `text` without its final period, or "" if there is none."""
     lines = lines_said(text)
     return lines[-1].rstrip(".") if lines else ""
 
 
 def module_failure(result: Mapping[str, Any], host: str = "all") -> Problem:
-    """The problem behind the result of a module that gave no result of its own."""
-    # What Ansible itself says (msg) of a module that printed garbage tells nothing.
+    """Return the problem for a module that failed before it could return its own result."""
+    # If the module printed invalid output, Ansible's own msg is uninformative, so use the output.
     keys = ("module_stderr", "module_stdout") if "module_stdout" in result else ("msg",)
     streams = [str(result.get(key) or "") for key in keys]
     lines = [line for stream in streams for line in lines_said(stream)]
@@ -81,7 +81,7 @@ def _python(message: str) -> Problem:
 
 
 def probe_failed(message: str, host: str = "all") -> Problem:
-    """The problem of a host on which nothing more can be found out."""
+    """Return the problem for a host on which no further checks can run."""
     return block(
         "probe_failed",
         message,
@@ -95,7 +95,7 @@ def probe_failed(message: str, host: str = "all") -> Problem:
 
 
 def no_tmpdir(text: str) -> Problem | None:
-    """The problem behind a connection error which is none: Ansible found no place for its files."""
+    """Return a problem if this connection error really means that Ansible cannot create its temporary directory."""
     if _NO_TMPDIR not in text:
         return None
     result = _TMPDIR_RESULT.search(text)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What of a module's result is Ansible's to act on, made sure of: a host may be broken or hostile."""
+"""Remove the keys that Ansible would act on from a module's result, because a host may be broken or hostile."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from typing import Any
 from .._text.outside import printable
 from .interpreter import FACT
 
-# Ansible makes variables of the first, and prints the others as its own words.
+# Ansible turns facts into variables, and acts on the other keys or prints them as its own output.
 _ACTED_ON = (
     "ansible_facts",
     "warnings",
@@ -25,16 +25,16 @@ _ACTED_ON = (
     "add_group",
     "diff",
 )
-# What is made here of what was measured there.
+# Keys that only the control node may set, based on the host's measurements.
 _OURS = ("problems", "fix")
 _MOST_WARNINGS = 20
 _LONGEST = 500
 
 
 def cleaned(result: Mapping[str, Any], host: str, python: object = None) -> dict[str, Any]:
-    """The result without what the host would have Ansible do; its warnings as the words of that host.
+    """Return the result without the keys that Ansible would act on, and with warnings attributed to the host.
 
-    python is the interpreter that Ansible itself has found for the module, if it did: the one fact that is kept.
+    `python` is the interpreter that Ansible itself discovered, if any. It is the only fact that is kept.
     """
     left = {*_ACTED_ON, *_OURS}
     kept = {name: value for name, value in result.items() if name not in left}
@@ -52,13 +52,13 @@ def cleaned(result: Mapping[str, Any], host: str, python: object = None) -> dict
 
 
 def kept(result: Mapping[str, Any]) -> dict[str, Any]:
-    """Of such a result that which Ansible acts on."""
+    """Return the facts and warnings of a result from cleaned()."""
     return {name: result[name] for name in ("ansible_facts", "warnings") if name in result}
 
 
 def _said(warnings: object, host: str) -> Iterable[str]:
     given = warnings if isinstance(warnings, (list, tuple)) else ()
     for warning in given[:_MOST_WARNINGS]:
-        # From ansible-core 2.19 on one is an object.
+        # From ansible-core 2.19 on, a warning is an object.
         text = warning if isinstance(warning, str) else getattr(warning, "msg", warning)
         yield f"{host} says: {printable(text, _LONGEST)}"

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""node_probe's code for a host, through a channel of the connection that measures the round trips, too.
+"""Run node_probe's host-side code through the SSH channel that also measures the round trips.
 
-Ansible's own way to run a module costs a host as much again: two commands to find a Python, an archive to unpack, and
-the imports of what every module may need.
+Running it as an Ansible module would double the cost per host: two commands to discover Python, an archive to unpack,
+and the imports that every module needs.
 """
 
 from __future__ import annotations
@@ -28,28 +28,28 @@ from .latency import TOKEN, ChannelError, ping_pong
 
 _PROBE = f"{boot.PACKAGE}.probe"
 _MOST_ANSWER = 2**20
-# Said when the login's shell has said all that it has to say, so that a Python that says something of its own is heard.
+# Printed after any output of the login shell, so that unexpected output from Python itself can be detected.
 _MARK = "k8n-cluster-python"
 _MARK_LINE = re.compile(rb"k8n-cluster-python (/.*)\n")
 _START_SECONDS = 30.0
 
 
 def _sources() -> dict[str, str]:
-    """The modules of the hosts' side that node_probe may need, by name."""
+    """Return the source of each host-side module that node_probe may need, by module name."""
     folder = Path(boot.__file__).parent
     above = boot.PACKAGE.rpartition(".")[0]
     files = {f"{boot.PACKAGE}.{path.stem}": path for path in folder.glob("[!_]*.py")}
     files.update((f"{above}.{path.stem}", path) for path in folder.parent.glob("_*.py"))
-    del files[f"{above}._peer_agent"]  # a program of its own, a fifth of all
+    del files[f"{above}._peer_agent"]  # a standalone program, and a fifth of the total size
     return {name: path.read_text(encoding="utf-8") for name, path in sorted(files.items())}
 
 
-# Made when the action plugin is loaded, once, and not by each worker.
+# Packed once, when the action plugin is loaded, instead of in every worker process.
 PROGRAM = boot.pack(_sources())
 
 
 class Piped(NamedTuple):
-    """The round trips in seconds, what the probe returned, and the Python that was started for it."""
+    """The round-trip times in seconds, the probe's result, and the path of the Python that ran it."""
 
     round_trips: list[float]
     found: dict[str, Any]
@@ -57,7 +57,11 @@ class Piped(NamedTuple):
 
 
 def remote_command(python: str | None, search: str, environment: str) -> str:
-    """What the login's shell is to run. python: its path, None where search finds it; environment: what precedes it."""
+    """Return the command that starts Python on the host.
+
+    `python` is the interpreter's path, or None to find it with the shell command `search`. `environment` holds the
+    variable assignments to prepend.
+    """
     path = f'"$({search})"' if python is None else shlex.quote(python)
     prefix = f"{environment.strip()} " if environment.strip() else ""
     options = shlex.join(boot.OPTIONS)
@@ -67,11 +71,11 @@ def remote_command(python: str | None, search: str, environment: str) -> str:
 
 
 def _wait_for_python(channel: Channel) -> str:
-    """Its path, once the login's shell is through; raises ChannelError where Python says something on its own."""
+    """Skip the login shell's output and return Python's path. Raises ChannelError if Python prints anything."""
     end = time.monotonic() + _START_SECONDS
     heard, line = b"", None
     while line is None:
-        # However slowly a profile talks.
+        # Enforce an overall deadline, because a shell profile could keep printing slowly.
         if time.monotonic() > end:
             raise ChannelError("the SSH user's shell did not exit")
         heard = (heard + channel.receive())[-65536:]
@@ -84,9 +88,9 @@ def _wait_for_python(channel: Channel) -> str:
 def pipe(
     command: Sequence[bytes], request: Mapping[str, Any], samples: int, seconds: float
 ) -> Piped:
-    """Measure so many round trips to the Python that command starts, then let it probe its host.
+    """Start Python with `command`, measure `samples` round trips to it, then run the probe on the host.
 
-    seconds: how long that may take. Raises ChannelError where anything at all is not as it should be.
+    `seconds` is the time limit of the probe. Raises ChannelError on any failure.
     """
     with Channel(command) as channel:
         python = _wait_for_python(channel)

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which line of what ssh says is the reason, which machine it is about, and what helps.
+"""Find the cause of a connection failure in ssh's output, the machine that it concerns, and the fix.
 
-ssh tells the reason first and its consequences after it, and with a jump host two ssh talk. So the causes are looked
-for in the order in which one hides the other, in all lines, and the last line decides nothing.
+ssh prints the cause before its consequences, and with a jump host two ssh processes write output. The last line is
+therefore not reliable: all lines are searched for each known cause, in order of priority.
 """
 
 from __future__ import annotations
@@ -29,8 +29,8 @@ from .._text.outside import printable
 
 _FILE = "With FILE replaced by the path in the message"
 _KEY = "With FILE replaced by your private key"
-# Commands name {address}, {login} and {user}, which come from the inventory. A path that ssh prints is never put into
-# a command: the host can print such a line too.
+# In these commands, {address}, {login} and {user} are filled in from the inventory. A path from ssh's output is never
+# put into a command, because the host could have printed that line.
 ADD_KEY = (
     on_control_node(
         "ansible-playbook k8n.cluster.init -e k8n_dir=. -e k8n_trust_host_keys=true",
@@ -38,7 +38,7 @@ ADD_KEY = (
     ),
     on_control_node("ssh {address}", purpose="Elsewhere"),
 )
-# A cluster directory has a known_hosts of its own, which a login by hand does not fill.
+# A cluster directory has its own known_hosts file, which a manual ssh login does not update.
 REPLACE_KEY = (
     on_control_node("ssh-keygen -R {address} -f known_hosts", purpose="In a cluster directory"),
     ADD_KEY[0],
@@ -46,14 +46,14 @@ REPLACE_KEY = (
     ADD_KEY[1],
 )
 CHANGED = "REMOTE HOST IDENTIFICATION HAS CHANGED"
-# What cannot be reached cannot be asked for the name of its service.
+# Try both unit names, because an unreachable host cannot be asked which one it uses.
 _START = "systemctl enable --now ssh || systemctl enable --now sshd"
 _ONE_KEY = [on_control_node("ssh-add -D && ssh-add FILE", purpose=_KEY)]
 _CHMOD = [on_control_node("chmod 600 FILE", purpose=_FILE)]
 _KEY_READABLE = Fix(
     "ssh ignores a private key that others can read. Restrict its permissions.", _CHMOD
 )
-# How many lines are shown where none is known.
+# The number of output lines to show if no known cause matches.
 _LINES = 4
 
 _DROPPED = (
@@ -68,11 +68,11 @@ _WRONG_KEY = Fix(
 
 
 class Cause(NamedTuple):
-    """A line of ssh that tells a reason, and what helps against it."""
+    """A pattern for a known ssh error, and its fix."""
 
     line: re.Pattern[str]
     fix: str
-    # What helps where the line is about a jump host; without one, the same as for the host.
+    # The fix if the error concerns the jump host. If empty, `fix` applies.
     of_jump_host: str = ""
 
 
@@ -80,7 +80,7 @@ def _cause(line: str, fix: str, of_jump_host: str = "") -> Cause:
     return Cause(re.compile(line, re.IGNORECASE), fix, of_jump_host)
 
 
-# What is found first hides what comes after it.
+# In order of priority: the first match wins.
 _CAUSES = (
     _cause(
         CHANGED,
@@ -304,23 +304,23 @@ _ELSE = Cause(
     ),
 )
 
-# ssh speaks so of a connection that is no socket but a program's output: the way through a jump host.
+# ssh prints this peer for a connection through a proxy command, which means a jump host.
 _THROUGH_A_PROGRAM = re.compile(r"UNKNOWN port 65535")
-# The login at the host itself, which is said anyway.
+# The user@host prefix of the target host, which our message already names.
 _LOGIN = re.compile(r"^\S+@\S+: (?=Permission denied)")
 
 
 class Reason(NamedTuple):
-    """Why ssh did not get in."""
+    """The reason why the SSH login failed, and its fix."""
 
     text: str
     fix: str
-    # Whether it is the jump host that did not let it in; the host itself was never reached then.
+    # True if the failure was at the jump host, so that the target host was never reached.
     of_jump_host: bool
 
 
 def filled(fix: str, address: str, user: str | None = None) -> Fix:
-    """The fix for one host."""
+    """Return the fix with the host's address and user filled in."""
     fix = Fix(fix)
     values = {
         "address": address,
@@ -335,7 +335,7 @@ def filled(fix: str, address: str, user: str | None = None) -> Fix:
 
 
 def with_key(fix: Fix, found: Reason, key_file: str) -> Fix:
-    """The fix with the configured private key as FILE, unless ssh may mean another key."""
+    """Replace FILE in the fix with the configured private key, unless the error may be about another key."""
     named = any(f"{quote}{key_file}{quote}" in found.text for quote in "'\"")
     only_key = not found.of_jump_host and list(fix.commands) == _ONE_KEY
     if not (named or only_key):
@@ -352,14 +352,14 @@ def with_key(fix: Fix, found: Reason, key_file: str) -> Fix:
 
 
 def find(lines: Sequence[str]) -> Reason:
-    """The reason among the lines that ssh said."""
+    """Return the failure reason found in ssh's output lines."""
     jump = any(map(_THROUGH_A_PROGRAM.search, lines))
     for cause in _CAUSES:
         line = next(filter(cause.line.search, lines), None)
         if line is not None:
             fix = cause.of_jump_host if jump and cause.of_jump_host else cause.fix
             if jump and any("{user}" in each["line"] for each in Fix(fix).commands):
-                # The inventory does not name the user of a jump host.
+                # Drop commands that need the user name: the inventory does not have the jump host's user.
                 fix = Fix(fix).text
             return Reason(line if jump else _LOGIN.sub("", line), fix, jump)
     return Reason("; ".join(lines[:_LINES]) or "no reason given", _ELSE.fix, jump)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Why a host could not be reached, in one line and with what helps."""
+"""Turn a connection error into a one-line problem with a fix."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 from .reasons import CHANGED, filled, find, with_key
 
 _MAX_LENGTH = 200
-# What ssh says beside the reason.
+# Lines of ssh output that are irrelevant to the failure.
 _NOISE = re.compile(
     r"debug\d: |OpenSSH_|Warning: Permanently added|Pseudo-terminal will not|Shared connection to"
     r"|Connection to \S+ closed|@{5,}|mux_client_|Control socket|ControlSocket"
@@ -29,8 +29,8 @@ _PREFIX = re.compile(
 
 
 def lines_said(text: str) -> list[str]:
-    """The lines of a remote output that say something, fit to be shown, without ssh's noise."""
-    # Cut first: a traceback of a module quotes the whole module in one line.
+    """Return the non-empty lines of remote output, printable and truncated, without ssh's noise."""
+    # Truncate first: a module's traceback can quote the whole module on one line.
     lines = (" ".join(raw[: 2 * _MAX_LENGTH].split()) for raw in text.splitlines())
     return [
         "".join(filter(str.isprintable, line))[:_MAX_LENGTH]
@@ -46,11 +46,10 @@ def unreachable(
     missing_key: str | None = None,
     key_file: str | None = None,
 ) -> Problem:
-    """The problem of a host that Ansible cannot connect to.
+    """Return the problem for a host that Ansible cannot connect to.
 
-    text: the connection error; address and user: where and as whom it tried; missing_key: the
-    private key file that it was told to use and that is not there, of which ssh says nothing;
-    key_file: the configured private key file.
+    `text` is the connection error, and `address` and `user` are the login that was tried. `key_file` is the configured
+    private key file. `missing_key` is its path if it does not exist, which ssh does not report.
     """
     lines = [
         _PREFIX.sub("", line).rstrip(".") for line in lines_said(_PREFIX.sub("", text.strip()))

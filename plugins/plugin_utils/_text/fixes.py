@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A fix as terminal text: sentences may be wrapped or shortened, commands never are."""
+"""Format a fix for a terminal. Its text may be wrapped or shortened, but its commands never are."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ from .outside import printable
 
 
 def printable_fix(fix: str) -> Fix:
-    """The fix with its sentences on one line, so that text from a host cannot pose as a command."""
+    """Return the fix with its text on one printable line, so that data from a host cannot pose as a command."""
     fix = Fix(fix)
     return Fix(printable(fix.text), fix.commands)
 
 
 def for_host(fix: str, host: str) -> Fix:
-    """The fix with a name instead of "this host" above its commands."""
+    """Return the fix with the host's name instead of "this host" in the headings of its commands."""
     fix = Fix(fix)
     return Fix(
         fix.text,
@@ -41,13 +41,13 @@ def for_host(fix: str, host: str) -> Fix:
 
 
 def extended(fix: str, more: str) -> Fix:
-    """The fix with more text after its sentences and before its commands."""
+    """Return the fix with `more` appended to its text, before the commands."""
     fix = Fix(fix)
     return Fix(fix.text + more, fix.commands)
 
 
 def fix_lines(fix: str, indent: str = "", columns: int | None = None) -> list[str]:
-    """The lines of a fix, which may be a Fix. Without columns, nothing is wrapped."""
+    """Return the output lines of a fix (a string or a Fix). The text is wrapped only if `columns` is given."""
     fix = printable_fix(fix)
     return [*_prose(fix.text, indent, columns), *command_lines(fix.commands, indent, columns)]
 
@@ -55,14 +55,14 @@ def fix_lines(fix: str, indent: str = "", columns: int | None = None) -> list[st
 def command_lines(
     commands: Iterable[Command], indent: str = "", columns: int | None = None
 ) -> Iterator[str]:
-    """Each command on a line of its own, below where and as whom to run it."""
+    """Yield each command on its own line, under a heading that tells where and as which user to run it."""
     for heading, lines in sections(commands):
         yield from _prose(heading, indent, columns)
         yield from (f"{indent}  {line}" for line in lines)
 
 
 def joined(texts: Iterable[str]) -> str:
-    """Several texts as one, in which nothing follows a command on its line."""
+    """Join texts with spaces, or with newlines if any has several lines, so that no text follows a command."""
     texts = list(texts)
     return ("\n" if any("\n" in each for each in texts) else " ").join(texts)
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Words for a terminal: widths, durations, and nothing that could move its cursor."""
+"""Format text for a terminal: display widths, durations, tables, and removal of control sequences."""
 
 from __future__ import annotations
 
@@ -16,17 +16,17 @@ from collections.abc import Sequence
 
 _CONTROL = re.compile(r"\x1b\[[0-?]*[ -/]*[@-~]|\x1b[@-_]|[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 _COLLECTION = re.compile(r"^\w+\.\w+\.(?=\S+ : )")
-# What turns the direction of the text that follows it, and so shows something else than what is there.
+# Unicode bidirectional controls, which can make text display differently from its content.
 _BIDI = re.compile("[\u200e\u200f\u202a-\u202e\u2066-\u2069]")
 
 
 def printable(text: str) -> str:
-    """The text without escape sequences and control characters; tabs and line breaks stay."""
+    """Remove escape sequences and control characters, but keep tabs and line breaks."""
     return _BIDI.sub("", _CONTROL.sub("", text.replace("\r\n", "\n").replace("\r", "\n")))
 
 
 def width(text: str) -> int:
-    """How many columns a terminal needs for it."""
+    """Return the display width of `text` in terminal columns."""
     return len(text) if text.isascii() else sum(_width(character) for character in text)
 
 
@@ -37,7 +37,7 @@ def _width(character: str) -> int:
 
 
 def clip(text: str, columns: int) -> str:
-    """The text on one line of at most that many columns; what is cut off is marked by three dots."""
+    """Return `text` as one line of at most `columns` columns, ending in "..." if it was truncated."""
     text = " ".join(printable(text).split())
     if width(text) <= columns:
         return text
@@ -53,12 +53,12 @@ def clip(text: str, columns: int) -> str:
 
 
 def short(task: str) -> str:
-    """A task's name without the collection of its role: etcd : Install, not a.b.etcd : Install."""
+    """Strip the collection from a task name: "a.b.etcd : Install" becomes "etcd : Install"."""
     return _COLLECTION.sub("", task)
 
 
 def duration(seconds: float) -> str:
-    """Minutes and seconds, as a clock shows them: 0:07, 12:30, 1:02:03."""
+    """Format seconds as M:SS or H:MM:SS, such as 0:07, 12:30 or 1:02:03."""
     whole = max(0, int(seconds))
     minutes, rest = divmod(whole, 60)
     hours, minutes = divmod(minutes, 60)
@@ -66,7 +66,7 @@ def duration(seconds: float) -> str:
 
 
 def table(head: Sequence[str], rows: Sequence[Sequence[str]]) -> list[str]:
-    """Columns as wide as they must be; the last one runs on."""
+    """Return the lines of a table with aligned columns. The last column is not padded."""
     widths = [max(len(row[number]) for row in (head, *rows)) for number in range(len(head) - 1)]
     return [
         "  ".join(
@@ -77,12 +77,12 @@ def table(head: Sequence[str], rows: Sequence[Sequence[str]]) -> list[str]:
 
 
 def counted(number: int, noun: str = "host") -> str:
-    """1 host, 2 hosts."""
+    """Return a count with its noun, such as "1 host" or "2 hosts"."""
     return f"{number} {noun}{'' if number == 1 else 's'}"
 
 
 def wrapped(text: str, columns: int, indent: str) -> list[str]:
-    """Our own sentences, broken into lines."""
+    """Wrap trusted text to `columns` without breaking words. The text is not sanitized."""
     return textwrap.wrap(
         text,
         columns,

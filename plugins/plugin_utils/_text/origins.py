@@ -5,9 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Where Ansible has a setting from, in the words of `ansible-config dump`: for a person, and how it is changed there.
+"""Describe where an Ansible setting comes from, and how to change it there.
 
-A stronger place hides a weaker one: who writes into ansible.cfg what an environment variable sets has changed nothing.
+Origins have the format of `ansible-config dump`. The advice must name the source in effect: editing ansible.cfg changes
+nothing if an environment variable overrides it.
 """
 
 from __future__ import annotations
@@ -20,16 +21,16 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 from .fixes import extended
 
 DEFAULT = "default"
-# ansible-core 2.17 does not say which.
+# The origin of a value from a variable whose name is unknown, because ansible-core 2.17 does not report it.
 A_VARIABLE = "a variable of the host"
-# Which is there in the words of ansible-config, and where a person writes it.
+# ansible-config's origin prefixes for a variable, an environment variable and a command-line option.
 _VARIABLE, _ENVIRONMENT, _OPTION = "var", "env", "cli"
-# The way by which a value of the command line comes to a task.
+# The origin that Ansible reports for a command-line value that reaches a task as a keyword.
 _KEYWORD = "keyword"
 
 
 class Key(NamedTuple):
-    """The key of an ansible.cfg that has a setting, or could have it."""
+    """The ansible.cfg key of a setting, whether or not the file sets it."""
 
     section: str
     name: str
@@ -37,7 +38,7 @@ class Key(NamedTuple):
 
 
 def said(origin: str) -> str:
-    """The origin for a person."""
+    """Return the origin, worded for a message."""
     if origin == DEFAULT:
         return "Ansible's default"
     if origin == A_VARIABLE:
@@ -46,7 +47,7 @@ def said(origin: str) -> str:
 
 
 def place(origin: str, key: Key) -> str:
-    """What has the setting, to be named in a sentence."""
+    """Return the variable, option or ansible.cfg key that holds the setting, worded for a message."""
     named = _named(origin)
     if not named:
         return _in_file(key, "")
@@ -54,7 +55,7 @@ def place(origin: str, key: Key) -> str:
 
 
 def change(origin: str, key: Key, text: str) -> str:
-    """What makes this text its value, as a sentence without the dot at its end. It may be a Fix."""
+    """Return advice to change the setting to `text` at its origin, without a final period. It may be a Fix."""
     kind, name = _parts(origin)
     if kind == _ENVIRONMENT:
         return Fix(
@@ -69,22 +70,22 @@ def change(origin: str, key: Key, text: str) -> str:
 
 
 def change_or_run_with(origin: str, key: Key, option: str, text: str) -> str:
-    """The same, and the option of the command line that does it for one run, where that would count."""
+    """Like change(), but also offer the command-line `option` if that would take effect."""
     run = f"run with {option}={text}"
     if _parts(origin)[0] == _OPTION:
         return run[0].upper() + run[1:]
     done = change(origin, key, text)
-    # A variable is stronger than an option.
+    # A variable has higher precedence than a command-line option.
     return done if of_variable(origin) else extended(done, f", or {run}")
 
 
 def of_variable(origin: str) -> bool:
-    """Whether a variable of the inventory has it."""
+    """Return whether the origin is an Ansible variable."""
     return _parts(origin)[0] == _VARIABLE
 
 
 def _named(origin: str) -> str:
-    """A variable or an option by its name; "" for a file and the default."""
+    """Name the origin's variable or option, or return "" if the origin is a file or the default."""
     kind, name = _parts(origin)
     kinds = {_ENVIRONMENT: "environment variable ", _VARIABLE: "variable ", _OPTION: "--"}
     return f"{kinds[kind]}{name}" if kind else ""
@@ -95,7 +96,7 @@ def _in_file(key: Key, value: str) -> str:
 
 
 def _parts(origin: str) -> tuple[str, str]:
-    """The kind of place and the name there; "" for both of a file and the default."""
+    """Split an origin into (kind, name). Both are "" for a file or the default."""
     if origin.startswith("--"):
         return _OPTION, origin[2:]
     if origin == A_VARIABLE:

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Values from outside - of a host, a program that speaks with one, a file - shown and read within bounds.
+"""Safely display and read untrusted values from hosts, programs and files.
 
-What comes may be endless, name itself, or do something to a terminal: nothing here looks at more of it than is shown.
+Such a value may be huge, recursive or contain terminal escapes, so no more of it is processed than is shown.
 """
 
 from __future__ import annotations
@@ -22,21 +22,21 @@ from collections.abc import Set as AbstractSet
 from pathlib import Path
 
 _MOST_TEXT = 2000
-# No blank, no quote, nothing that a shell or a template reads, and no option.
+# No spaces, quotes, or shell or template metacharacters, and no leading "-" that would make it an option.
 _WORD = re.compile(r"[A-Za-z0-9/][A-Za-z0-9._/:=@-]*")
 _SHOWN = 60
-# What a person may write by hand or have written by a program: a thousand hosts with ten variables each are less.
+# Limits for user input, whether handwritten or generated. A thousand hosts with ten variables each stay below them.
 MOST_VALUES = 1_000_000
 MOST_DEPTH = 100
 MOST_BYTES = 10 * 2**20
 
 
 class OutsideError(Exception):
-    """It is beyond the bounds; the text says what was found and what is wanted."""
+    """An untrusted value or file exceeds a limit. The message names the limit."""
 
 
 def printable(text: object, longest: int = _MOST_TEXT) -> str:
-    """A text for a person, of at most so many characters, that does nothing to a terminal."""
+    """Return `text` truncated to `longest` characters, with unprintable ones replaced by "?"."""
     shown = text[:longest] if isinstance(text, str) else show(text, longest)
     if shown.isprintable():
         return shown
@@ -44,29 +44,29 @@ def printable(text: object, longest: int = _MOST_TEXT) -> str:
 
 
 def printable_lines(text: str) -> str:
-    """A text of any length that does nothing to a terminal but begin new lines."""
+    """Replace unprintable characters other than newlines with "?", without truncating."""
     if text.replace("\n", "").isprintable():
         return text
     return "".join(each if each == "\n" or each.isprintable() else "?" for each in text)
 
 
 def is_word(text: str) -> bool:
-    """Whether it is a name, address or path, which may stand in a command, and in a file that Ansible reads.
+    """Return whether `text` is a plain name, address or path that is safe in a command or a file that Ansible reads.
 
-    What is more than that would be a command or a template of somebody else's.
+    Any other string could inject a shell command or a template.
     """
     return _WORD.fullmatch(text) is not None
 
 
 def word(text: str) -> str:
-    """The same where it is_word, else NAME: for what a person is told to run or set."""
+    """Return `text` if is_word() accepts it, else the placeholder NAME. Use it in suggested commands and settings."""
     return text if is_word(text) else "NAME"
 
 
 def address(value: object) -> str | None:
-    """An IP address in its one written form; None for everything else, and for one that is local to an interface.
+    """Return the canonical form of an IP address, or None if `value` is invalid or has a zone (%eth0).
 
-    Behind the % of an IPv6 address Python takes any text, with line breaks and all.
+    Zones are rejected because Python accepts any text after the %, including line breaks.
     """
     if not isinstance(value, str) or "%" in value:
         return None
@@ -77,7 +77,7 @@ def address(value: object) -> str | None:
 
 
 def show(value: object, longest: int = _SHOWN) -> str:
-    """The value as found, quoted if it is text, cut if it is long; no more of it is looked at than is shown."""
+    """Return a repr() of `value` for a message, truncated to `longest` characters. The rest is never traversed."""
     if value is None:
         return "nothing"
     text = ""
@@ -89,16 +89,16 @@ def show(value: object, longest: int = _SHOWN) -> str:
 
 
 def is_vaulted(value: object) -> bool:
-    """Whether it is an inline !vault value, which is not a str."""
+    """Return whether `value` is an inline !vault value, which is not a str."""
     return type(value).__name__ in ("AnsibleVaultEncryptedUnicode", "EncryptedString")
 
 
 def _pieces(value: object, longest: int, depth: int = 0) -> Iterator[str]:
-    """repr() of a value bit by bit, no deeper than a person could read."""
+    """Yield the repr() of `value` piece by piece, down to MOST_DEPTH levels."""
     if depth > MOST_DEPTH:
         yield "..."
     elif isinstance(value, (str, bytes)):
-        # One more than is shown, so that what is cut is seen to be.
+        # Keep one extra character, so that the caller notices the truncation.
         yield repr(value[: longest + 1])
     elif isinstance(value, Mapping):
         yield "{"
@@ -116,25 +116,28 @@ def _pieces(value: object, longest: int, depth: int = 0) -> Iterator[str]:
             yield from _pieces(each, longest, depth + 1)
         yield end
     elif isinstance(value, int) and not isinstance(value, bool):
-        # Python writes no more than 4300 digits of a number, but reads more where they are hexadecimal.
+        # repr() fails above 4300 digits, but a hexadecimal literal in the input can produce such a number.
         yield repr(value) if value.bit_length() <= 4 * longest else hex(value)
     elif is_vaulted(value):
-        # Its repr() is the secret.
+        # Its repr() would reveal the secret.
         yield "a value that is encrypted with ansible-vault"
     else:
         yield repr(value)
 
 
 def bounded(value: object) -> None:
-    """Make sure that whoever walks through a value comes to an end soon. Raises OutsideError.
+    """Raise OutsideError if `value` is too large or too deeply nested to traverse, or contains itself.
 
-    YAML can name a list nine times within each of nine lists: what few lines hold counts as often as it is named.
+    Nested YAML aliases can expand a few lines exponentially, so a shared value counts once per reference.
     """
     _count(value, {}, 0)
 
 
 def _count(value: object, known: dict[int, int], depth: int) -> int:
-    """How many values it stands for; known are the lists and mappings that were counted, and 0 for one under way."""
+    """Return the number of values after expanding aliases.
+
+    `known` caches the count of each list and mapping by id; 0 marks one that is still being counted.
+    """
     if depth > MOST_DEPTH:
         raise OutsideError(f"more than {MOST_DEPTH} levels of nested lists and mappings")
     inside: Iterable[object]
@@ -161,14 +164,14 @@ def _count(value: object, known: dict[int, int], depth: int) -> int:
 
 
 def read_bytes(path: Path, most: int = MOST_BYTES) -> bytes:
-    """What a file holds that somebody else may have put there. Raises OSError and OutsideError."""
+    """Read an untrusted regular file of at most `most` bytes. Raises OSError and OutsideError."""
     check_file(path, most)
     with path.open("rb") as file:
         return file.read(most)
 
 
 def check_file(path: Path, most: int = MOST_BYTES) -> None:
-    """Make sure that who reads it comes to an end: a device or a pipe may have none. Raises OSError, OutsideError."""
+    """Require a regular file of at most `most` bytes: a device or pipe may never end. Raises OSError, OutsideError."""
     found = path.stat()
     if stat.S_ISDIR(found.st_mode):
         raise IsADirectoryError(errno.EISDIR, os.strerror(errno.EISDIR), str(path))

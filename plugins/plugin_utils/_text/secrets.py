@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What looks secret, and so is not shown: the one home of a guess that several texts for the user have to make."""
+"""Shared heuristics that detect likely secrets in variable names and URLs, so that output can hide them."""
 
 from __future__ import annotations
 
@@ -16,22 +16,23 @@ _NAME = re.compile(
     r"pass(word|wd|phrase|\b|_)|pwd|secret|token|credential|private|api_?key|_key\b|\bkey\b|vault|authorization$",
     re.I,
 )
-# Whatever the name of its variable, such as http_proxy: up to the last @ before the path, as a login may hold one.
+# Credentials in a URL, in any variable (such as http_proxy). Match up to the last @ before the path, because they may
+# contain an @ themselves.
 _LOGIN = re.compile(r"""([A-Za-z][A-Za-z0-9+.-]*)://([^\s/?#'"]*)@""")
 _WHOLE_LOGIN = re.compile(r"\s*([A-Za-z][A-Za-z0-9+.-]*)://([^/]+)@", re.DOTALL)
-# There git@ is no secret, but the login that everybody has.
+# With these schemes a bare user name, such as git@, is not a secret.
 _NOT_WEB = frozenset({"ssh", "git+ssh", "ssh+git", "sftp", "scp", "rsync"})
 _QUERY = re.compile(r"""([?&#;])([^\s=&#;?'"]+)=([^\s&#;'"]+)""")
 _IN_URL = re.compile(r"""[A-Za-z][A-Za-z0-9+.-]*://[^\s'"]+""")
 
 
 def in_name(text: str) -> bool:
-    """Whether a variable of that name, or one of those that a text names, may hold a secret."""
+    """Return whether `text` contains a variable name that suggests a secret."""
     return bool(_NAME.search(text))
 
 
 def in_url(url: str) -> bool:
-    """Whether a URL has something in it that may be a secret, also one that holds what no URL should (a blank)."""
+    """Return whether the URL may contain a secret, even if the URL is malformed (for example, has a space)."""
     login = _WHOLE_LOGIN.match(url)
     if login and (login[1].lower() not in _NOT_WEB or ":" in login[2]):
         return True
@@ -39,9 +40,9 @@ def in_url(url: str) -> bool:
 
 
 def without_url_secrets(text: str) -> str:
-    """The text with HIDDEN for all in a URL that may be one: who logs in there, and with what, and such a query.
+    """Replace credentials and secret-looking query values in the URLs in `text` with HIDDEN.
 
-    What stands alone before the @ of a web address is, for most servers, a token.
+    In a web URL even a user name without a password is hidden, because most servers take it as a token.
     """
     return _LOGIN.sub(_login, _IN_URL.sub(lambda url: _QUERY.sub(_query, url[0]), text))
 

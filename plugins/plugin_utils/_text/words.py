@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Words about what was found: its sort, what was meant instead, the first of many, all mistakes."""
+"""Helpers for error messages: describe a value, suggest a spelling, shorten a list, and collect errors."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from .outside import show
 
 _NAMED = 3
 
-# Nothing is worth comparing that is longer.
+# Longer strings get no spelling suggestion.
 _LONGEST_WORD = 60
 
 
 class MistakesError(Exception):
-    """Every mistake at once, each with its place, what was found and how to fix it."""
+    """Reports several input errors at once. Each message gives the location, the value found and the fix."""
 
     def __init__(self, *mistakes: str) -> None:
         super().__init__(*mistakes)
@@ -32,7 +32,7 @@ class MistakesError(Exception):
 
 
 def describe(value: object) -> str:
-    """What sort of YAML value was found, in words, and the value."""
+    """Return the YAML type of `value` in words, followed by the value, such as "a number (3)"."""
     return "nothing" if value is None else f"{_kind(value)} ({show(value)})"
 
 
@@ -49,7 +49,7 @@ def _kind(value: object) -> str:
 
 
 def did_you_mean(found: object, known: Iterable[str]) -> str:
-    """A question to append to a message, or nothing if no known word is near."""
+    """Return "; did you mean X?" to append to a message, or "" if no known word is similar."""
     if not isinstance(found, str) or len(found) > _LONGEST_WORD:
         return ""
     near = difflib.get_close_matches(found, list(known), n=1, cutoff=0.75)
@@ -57,7 +57,7 @@ def did_you_mean(found: object, known: Iterable[str]) -> str:
 
 
 def some(names: Iterable[str], most: int = _NAMED) -> str:
-    """The first names of what may be thousands."""
+    """Join the first `most` names and count the rest, as in "a, b, c and 7 more"."""
     names = list(names)
     more = len(names) - most
     return ", ".join(names[:most]) + (f" and {more} more" if more > 0 else "")

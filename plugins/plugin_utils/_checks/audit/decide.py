@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which failing checks are waived, and what Kubespray's ignore_assert_errors is to be."""
+"""Decide which failing checks are waived, and the resulting value of Kubespray's ignore_assert_errors."""
 
 from __future__ import annotations
 
@@ -21,35 +21,36 @@ from ..model import ASSERTION
 from .waivers import BY_INVENTORY, Waiver
 
 Gate = Mapping[str, Any]
-# Problems that a preflight of the same run has told, each by host and check; None where there was none.
+# The (host, check id) pairs that preflight already reported in this run. Callers pass None if preflight did not run.
 Told = AbstractSet["tuple[str, str]"]
 
 
 @dataclass
 class Decision:
-    """What follows from an audit and the waivers."""
+    """The result of matching an audit against the waivers."""
 
-    # Every check that fails, and in a waiver run every one that is unknown: with its waiver, or blocking.
+    # Every failing check is either accepted (with its waiver) or blocking. If any check that ignore_assert_errors
+    # disables fails, the same applies to the unknown ones.
     accepted: list[tuple[Gate, Waiver]] = field(default_factory=list)
     blocking: list[Gate] = field(default_factory=list)
-    # Waivers of a check that neither fails nor is unknown, and that found nothing in preflight either.
+    # Unneeded waivers: their check is neither failing nor unknown, and preflight found no problem for it.
     idle: list[Waiver] = field(default_factory=list)
-    # How many checks that can be switched off nobody can evaluate beforehand.
+    # The number of checks that ignore_assert_errors disables and that cannot be evaluated before the run.
     unknown: int = 0
 
     @property
     def ignore_assert_errors(self) -> bool:
-        """Kubespray's variable: true only where all that would stop it is waived."""
+        """The value for Kubespray's variable: true only if some checks fail and all of them are waived."""
         return bool(self.accepted) and not self.blocking
 
     @property
     def in_the_way(self) -> list[str]:
-        """What blocks, by name; a check may stand for several of Kubespray's assertions."""
+        """The distinct names of the blocking checks. One check can cover several Kubespray assertions."""
         return list(dict.fromkeys(map(name, self.blocking)))
 
     @property
     def unseen(self) -> list[str]:
-        """Hosts without facts: a waiver of what is unknown there would be a word on what nobody has looked at."""
+        """The hosts without facts. No waiver is suggested for them, because nothing was checked there."""
         return sorted(
             {
                 str(host)
@@ -62,17 +63,17 @@ class Decision:
 
 
 def name(gate: Gate) -> str:
-    """What stands for the fault everywhere: the id of the check that does, else that of the assertion itself."""
+    """Return the user-facing name of an assertion: the id of the check that covers it, or else its own id."""
     return str(gate["alias"] or gate["id"])
 
 
 def hosts(gate: Gate) -> list[str]:
-    """Those on which it fails or is unknown."""
+    """Return the hosts on which the assertion fails or is unknown."""
     return [str(host) for part in (*gate["failures"], *gate["unknown"]) for host in part["hosts"]]
 
 
 def unknown_ids(gates: Sequence[Gate], waivers: Iterable[Waiver], version: str) -> list[str]:
-    """A sentence for each waiver of a check that this Kubespray does not have, or that it does not switch off."""
+    """Return an error for each waiver of a check that does not exist or that ignore_assert_errors cannot disable."""
     fixed = {given for gate in gates if gate["fixed"] for given in (gate["id"], gate["alias"])}
     gates = [gate for gate in gates if not gate["fixed"]]
     ids = {given for gate in gates for given in (gate["id"], gate["alias"]) if given}
@@ -80,12 +81,12 @@ def unknown_ids(gates: Sequence[Gate], waivers: Iterable[Waiver], version: str) 
     for waiver in waivers:
         if waiver.check in ids or waiver is BY_INVENTORY:
             continue
-        # Only now: it brings all checks with it.
+        # Imported late, because the registry imports every check module.
         from ..registry import REGISTRY
 
         ours = {check.id for check in REGISTRY.values() if check.place != ASSERTION}
         if waiver.check in ours:
-            # For preflight and verify.
+            # This waiver applies to preflight and verify.
             continue
         if waiver.check in fixed:
             mistakes.append(
@@ -108,9 +109,9 @@ def unknown_ids(gates: Sequence[Gate], waivers: Iterable[Waiver], version: str) 
 def decide(gates: Iterable[Gate], waivers: Iterable[Waiver], told: Told | None = None) -> Decision:
     """Match failing checks with waivers.
 
-    A waiver switches off all of Kubespray's checks, since there is one switch for all. So, once one that fails is
-    waived, one that nobody can evaluate beforehand must be waived by name too. What the switch does not reach no waiver
-    accepts, and one of those that is unknown Kubespray makes itself in any case.
+    ignore_assert_errors is a single switch, so waiving one failure disables all of Kubespray's checks. Checks that
+    cannot be evaluated before the run must then be waived by name too. Checks that ignore the switch ("fixed") cannot
+    be waived; if one of them is unknown, Kubespray still runs it.
     """
     every = list(gates)
     gates = [gate for gate in every if not gate["fixed"]]
@@ -118,7 +119,7 @@ def decide(gates: Iterable[Gate], waivers: Iterable[Waiver], told: Told | None =
     decision = Decision(unknown=sum(gate["state"] == UNKNOWN for gate in gates))
     decision.blocking += [gate for gate in every if gate["fixed"] and gate["state"] == FAILS]
     failing = [gate for gate in gates if gate["state"] == FAILS]
-    # Without a failure Kubespray makes the unknown ones itself.
+    # If nothing fails, the switch stays off and Kubespray runs the unknown checks itself.
     asked = [*failing, *(gate for gate in gates if failing and gate["state"] == UNKNOWN)]
     for gate in asked:
         waiver = _waiver(gate, waivers) if gate["waivable"] else None
@@ -129,7 +130,7 @@ def decide(gates: Iterable[Gate], waivers: Iterable[Waiver], told: Told | None =
     found = {check for _host, check in told or ()}
     for waiver in waivers:
         named = [gate for gate in gates if _names(waiver, gate)]
-        # What preflight found counts as well; without one nobody knows what a check of ours finds.
+        # Preflight's findings count too. If preflight did not run, a waiver of a preflight check may still be needed.
         known = told is not None or not any(map(_is_ours, named))
         silent = not any(gate["state"] in (FAILS, UNKNOWN) for gate in named)
         if named and known and silent and waiver.check not in found and not _is_lasting(waiver):
@@ -138,9 +139,9 @@ def decide(gates: Iterable[Gate], waivers: Iterable[Waiver], told: Told | None =
 
 
 def switch_given(given: object, decision: Decision) -> str:
-    """Why ignore_assert_errors as an extra variable, which would beat the decision, is refused.
+    """Return the error for passing ignore_assert_errors as an extra variable, which would override the decision.
 
-    given is the value of the extra variable.
+    `given` is the value of the extra variable.
     """
     text = f"-e ignore_assert_errors={given} "
     if isinstance(given, str) and given:
@@ -180,11 +181,11 @@ def _names(waiver: Waiver, gate: Gate) -> bool:
 
 
 def _is_lasting(waiver: Waiver) -> bool:
-    """Whether it says nothing of a fault that is there now: the word of the inventory, or a level."""
+    """Return whether the waiver is a permanent setting (allow_even_etcd or k8n_checks), never reported as unneeded."""
     return waiver is BY_INVENTORY or waiver.hosts is not None
 
 
 def _is_ours(gate: Gate) -> bool:
-    """Whether a check of preflight stands for it."""
+    """Return whether a preflight check covers the assertion."""
     check = asserted().get(gate["id"])
     return check is not None and check.place != ASSERTION

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the checks that users meet most mean, in a sentence, and how to fix what fails them.
+"""Explanations and fixes for the Kubespray assertions that users hit most often.
 
-Only words: which checks there are, and whether they fail, is read from Kubespray. A check that is not named here is
-explained by its own expression.
+This module holds only text: the assertions themselves, and whether they fail, are read from Kubespray. An assertion
+that is not listed here is explained by its own expression.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 from ..model import ASSERTION, Check, Stage
 
-# The variables that hold a network, each with an example.
+# The subnet variables, each with an example value.
 _NETWORKS = {
     "kube_service_addresses": "10.233.0.0/18",
     "kube_pods_subnet": "10.233.64.0/18",
@@ -27,7 +27,7 @@ _NETWORKS = {
 
 
 class Words(NamedTuple):
-    """For one assertion: what it is for, and what to do when it fails."""
+    """The explanation of one assertion, and its fix."""
 
     meaning: str
     fix: str
@@ -176,8 +176,7 @@ _WORDS = {
     ),
 }
 
-# Those that no check of ours stands for, with the names that we give them. Others that a Kubespray has go by the names
-# of their tasks.
+# Short names for the assertions that no preflight check covers. Any other assertion is named after its task.
 CHECKS = tuple(
     Check(name, title, "block", Stage.INVENTORY, ASSERTION, kubespray=(assertion,))
     for name, title, assertion in (
@@ -215,7 +214,7 @@ CHECKS = tuple(
 
 
 def words(gate_id: str) -> Words:
-    """The words for an assertion; those for any where it has none of its own."""
+    """Return the explanation and fix for an assertion, or generic ones if it is not listed."""
     return _WORDS.get(gate_id) or Words(
         "Kubespray stops unless the condition above is true.",
         "Change the variables above or the host configuration so that the condition is true.",

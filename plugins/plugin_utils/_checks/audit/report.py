@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The audit as plain data: what a task returns and registers."""
+"""Convert the audit to plain data, which a task can return and register."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from .explain import words
 
 
 def gates(flow: Flow, findings: Findings) -> list[dict[str, Any]]:
-    """Every gate of this Kubespray, each with what it would say on the hosts."""
+    """Return every gate (Kubespray assertion) with its predicted result on the hosts."""
     return [_gate(gate, flow, findings) for gate in flow.gates]
 
 
@@ -63,7 +63,8 @@ def _gate(gate: Gate, flow: Flow, findings: Findings) -> dict[str, Any]:
                 "hosts": hosts,
                 "expression": verdict.expression,
                 "variables": dict(verdict.values),
-                # Deprecated. Not tagged as such: passing the audit to kubespray_decision would warn.
+                # A deprecated alias of "variables". It has no deprecation tag, which would trigger a warning whenever
+                # the audit is passed to kubespray_decision.
                 "values": dict(verdict.values),
                 "message": verdict.message,
             }

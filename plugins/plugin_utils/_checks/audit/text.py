@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The audit for a person: short when all is well, and every check that would stop Kubespray when not."""
+"""Format the audit as text: a short summary, plus details of every check that would stop Kubespray."""
 
 from __future__ import annotations
 
@@ -31,10 +31,10 @@ def audit(
     refused: bool = False,
     told: Told = frozenset(),
 ) -> str:
-    """The whole report in lines of at most width characters.
+    """Return the audit report, wrapped to `width` characters.
 
-    refused is whether mistakes, which are said after it, stop the run in any case; told are the problems that a
-    preflight of the same run has shown: they are not shown again.
+    `refused` is true if other errors, printed after the report, stop the run anyway. `told` holds the problems that
+    preflight already reported in this run; their details are not repeated.
     """
     lines = textwrap.wrap(_headline(gates, version), width)
     for fault in _faults([gate for gate, _waiver in decision.accepted]):
@@ -70,13 +70,13 @@ def audit(
 
 
 def accepted(waiver: Waiver) -> str:
-    """Whose word a waiver is, until when, and why."""
+    """Describe a waiver: its source, expiry date and reason."""
     until = f" until {waiver.until}" if waiver.until else ""
     return f"{waiver.source}{until}: {waiver.reason or 'no reason given'}"
 
 
 def waivers_to_write(gates: Iterable[Gate]) -> str:
-    """The argument that accepts exactly these failures, for one run."""
+    """Return a hint with the -e argument that waives exactly these checks for one run."""
     ids = json.dumps({"k8n_waivers": list(dict.fromkeys(map(name, gates)))})
     return f"  To waive these checks for this run only:  -e '{ids}'"
 
@@ -88,7 +88,7 @@ def _headline(gates: Sequence[Gate], version: str) -> str:
         f"KUBESPRAY'S OWN CHECKS: Kubespray {version} has {len(switched)} that ignore_assert_errors would switch "
         f"off. {_counted(switched)}."
     )
-    # Older reports, and Kubesprays, have none.
+    # Older reports and older Kubespray releases have no fixed gates.
     return (
         f"{text} Of the {len(fixed)} that cannot be disabled, {_counted(fixed, name_unknown=False)}."
         if fixed
@@ -97,7 +97,7 @@ def _headline(gates: Sequence[Gate], version: str) -> str:
 
 
 def _counted(gates: Sequence[Gate], name_unknown: bool = True) -> str:
-    """How many pass, and so on; of those that a waiver cannot name the unknown ones are not named either."""
+    """Summarize how many gates are in each state. Pass name_unknown=False for gates that cannot be waived."""
     count = {
         state: sum(gate["state"] == state for gate in gates)
         for state in (PASSES, NOT_RUN, FAILS, UNKNOWN)
@@ -142,7 +142,7 @@ def _end(decision: Decision, refused: bool) -> str:
 
 
 def _faults(gates: Iterable[Gate]) -> list[list[Gate]]:
-    """The gates by what stands for them: those of one fault are one entry."""
+    """Group the gates by name, so that assertions covered by the same check form one report entry."""
     found: dict[str, list[Gate]] = {}
     for gate in gates:
         found.setdefault(name(gate), []).append(gate)
@@ -173,7 +173,7 @@ def _entry(label: str, gates: Sequence[Gate], width: int, told: Told) -> list[st
 
 
 def _not_told(gate: Gate, told: Told) -> list[dict[str, Any]]:
-    """The failures, with those hosts of which nobody has told yet."""
+    """Return the gate's failures, without the hosts that preflight already reported."""
     return [
         {**failure, "hosts": [each for each in failure["hosts"] if not _is_told(gate, each, told)]}
         for failure in gate["failures"]
@@ -181,7 +181,7 @@ def _not_told(gate: Gate, told: Told) -> list[dict[str, Any]]:
 
 
 def _is_told(gate: Gate, host: Any, told: Told) -> bool:
-    """Whether preflight has shown it of the host, or at all where it is made once."""
+    """Return whether preflight already reported this failure for `host` (for a run_once gate, for any host)."""
     if gate["once"]:
         return any(check == name(gate) for _place, check in told)
     return (str(host), name(gate)) in told
@@ -198,7 +198,7 @@ def _failures(gate: Gate, failures: Sequence[dict[str, Any]], width: int) -> lis
         lines += _line(
             f"{_where(gate, failure['hosts'])}: {found or 'the condition is false'}", width
         )
-        # Where Kubespray's message is only the values again, or says nothing, they are enough.
+        # Show Kubespray's message only if there are no variable values to show and it is not the generic one.
         if not failure["variables"] and failure["message"] != "Assertion failed":
             lines += _line(f"Kubespray reports: {failure['message']}", width)
     if len(failures) > _NAMED:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The variables k8n_waivers and k8n_checks as a task sees them."""
+"""Read k8n_waivers and k8n_checks from a task's variables."""
 
 from __future__ import annotations
 
@@ -29,10 +29,10 @@ display = Display()
 def read(
     loader: Any, templar: Any, variables: Mapping[str, Any]
 ) -> tuple[list[_waivers.Waiver], list[str]]:
-    """The waivers that are valid today, and what is wrong with the others, one sentence each.
+    """Return the waivers that are valid today, and an error message for each invalid or expired one.
 
-    Not from an argument "{{ k8n_waivers }}" of a task: before ansible-core 2.19 that makes one text of a list in which
-    a day is written without quotes.
+    The variable is read directly, not through a "{{ k8n_waivers }}" task argument: before ansible-core 2.19, that turns
+    a list with an unquoted date into one string.
     """
     try:
         value = _native(templar).template(variables.get(_waivers.VARIABLE))
@@ -51,7 +51,10 @@ Reader = Callable[[str], object]
 
 
 def readers(action: ActionBase, variables: Mapping[str, Any]) -> Callable[[str], Reader]:
-    """What gives for a host what gives its variables, as a task of this play has them, whatever it says of itself."""
+    """Return a function that maps a host name to a reader of that host's templated variables.
+
+    The variables are those that a task of this play sees, without facts, so a host cannot influence them.
+    """
     manager = without_facts.of_manager(action._task.get_variable_manager())
     hosts = variables["ansible_play_hosts_all"]
     play = action._task.get_play()
@@ -76,12 +79,15 @@ def readers(action: ActionBase, variables: Mapping[str, Any]) -> Callable[[str],
 def by_levels(
     action: ActionBase, hosts: Iterable[str], variables: Mapping[str, Any]
 ) -> tuple[list[_waivers.Waiver], list[str]]:
-    """What k8n_checks of these hosts lets pass, each where it does, and all that is wrong in it."""
+    """Return waivers for the checks that k8n_checks makes non-blocking, and the errors in k8n_checks.
+
+    Each waiver applies only to the hosts on which the check's level is lowered.
+    """
     reader = readers(action, variables)
     given = {host: reader(host)("k8n_checks") for host in hosts}
     if not any(given.values()):
         return [], []
-    # Only now: it brings all checks with it.
+    # Imported late, because levels imports every check module.
     from .. import levels
 
     lowered: dict[str, list[str]] = {}
@@ -100,7 +106,7 @@ def by_levels(
 
 
 def _native(templar: Any) -> Any:
-    """A templar whose templates yield values; from ansible-core 2.19 on each is one."""
+    """Return a templar that produces native Python values. From ansible-core 2.19 on, every templar does."""
     if hasattr(templar, "evaluate_conditional"):
         return templar
     return templar.copy_with_new_env(environment_class=template.AnsibleNativeEnvironment)
@@ -109,13 +115,13 @@ def _native(templar: Any) -> Any:
 def by_inventory(
     members: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]
 ) -> list[_waivers.Waiver]:
-    """The waiver that the inventory itself gives an even number of these etcd members, where it does."""
+    """Return the inventory's waiver for an even etcd member count, if a member has k8n_allow_even_etcd set."""
     allowed = any(hostvars[host].get("k8n_allow_even_etcd") is True for host in members)
     return [_waivers.BY_INVENTORY] if allowed else []
 
 
 def differing(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """A sentence if the variable is not the same on all hosts: Kubespray's switch is one for all of them."""
+    """Return an error if k8n_waivers differs between hosts: ignore_assert_errors applies to all of them."""
     values = [(host, hostvars[host].get(_waivers.VARIABLE)) for host in hosts]
     for host, value in values:
         if value != values[0][1]:

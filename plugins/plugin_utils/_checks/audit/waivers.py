@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The waivers in the variable k8n_waivers: which of Kubespray's checks may fail, why, and until when."""
+"""Parse k8n_waivers, which lists the checks that may fail, optionally with a reason and an expiry date."""
 
 from __future__ import annotations
 
@@ -31,47 +31,47 @@ _WANTED = "the id of a check, such as even_etcd"
 
 @dataclass(frozen=True)
 class Waiver:
-    """Somebody's word that one check may fail; until is the last day on which it holds."""
+    """Permission for one check to fail. `until` is the expiry date, inclusive."""
 
-    # As it was given.
+    # The check name as the user wrote it.
     name: str
     reason: str | None
     until: datetime.date | None
-    # Whose word it is, as a report names it.
+    # Where the waiver was set, as shown in reports.
     source: str
-    # Where it holds on these hosts only.
+    # The hosts that the waiver applies to; None means all hosts.
     hosts: frozenset[str] | None = None
 
     @property
     def check(self) -> str:
-        """The id of the check; of an assertion of Kubespray that none stands for, its own."""
+        """The current id of the waived check, or the assertion's id if no check covers that assertion."""
         return current(self.name)
 
     def holds(self, hosts: Iterable[str]) -> bool:
-        """Whether it holds on all of these."""
+        """Return whether the waiver applies to all of `hosts`."""
         return self.hosts is None or self.hosts.issuperset(hosts)
 
 
-# What allow_even_etcd: true in an ip_list inventory, seen as the variable k8n_allow_even_etcd, says.
+# The waiver implied by `allow_even_etcd: true` in an ip_list inventory (the variable k8n_allow_even_etcd).
 BY_INVENTORY = Waiver(EVEN_ETCD, None, None, "allow_even_etcd in the inventory")
 
 
 def source(extra_vars: Mapping[str, object]) -> str:
-    """Whose word the variable is. An extra variable beats every other place."""
+    """Describe where k8n_waivers was set. An extra variable has the highest precedence."""
     return f"the extra variable {VARIABLE}" if VARIABLE in extra_vars else VARIABLE
 
 
 def of_even_etcd(waivers: Iterable[Waiver]) -> Waiver | None:
-    """The waiver of an even number of etcd members."""
+    """Return the waiver that allows an even number of etcd members, if there is one."""
     return next((waiver for waiver in waivers if waiver.check == EVEN_ETCD), None)
 
 
 def parse(value: object, source: str, today: datetime.date) -> tuple[list[Waiver], list[str]]:
-    """The waivers that are valid today, and what is wrong with the others, one sentence each.
+    """Return the waivers that are valid today, and an error message for each invalid or expired one.
 
-    The value is a list of ids and of mappings {check, reason, until}, or, since -e k8n_waivers=... can say
-    no more, a text of ids with commas between them or of such a list. Whether there is a check of that id
-    is not looked at.
+    `value` is a list of check ids and {check, reason, until} mappings. Because -e k8n_waivers=... can only pass a
+    string, comma-separated ids and a YAML list in a string are accepted too. Whether the checks exist is not validated
+    here.
     """
     if value is None or value == "":
         return [], []
@@ -98,16 +98,16 @@ def parse(value: object, source: str, today: datetime.date) -> tuple[list[Waiver
 
 
 def _listed(text: str) -> object:
-    """The list that a text of the command line means."""
+    """Parse a command-line string as a YAML list or as comma-separated ids."""
     if text.lstrip().startswith("["):
-        # A ValueError for a day that is none, such as 2026-13-01.
+        # PyYAML raises ValueError for an invalid date, such as 2026-13-01.
         with contextlib.suppress(yaml.YAMLError, ValueError, RecursionError):
             return yaml.safe_load(text)
     return text.split(",")
 
 
 class _Entry:
-    """One entry of the list, and what is wrong with it."""
+    """Parses one entry of k8n_waivers and collects its errors."""
 
     def __init__(self, place: str, today: datetime.date) -> None:
         self.place = place
@@ -115,7 +115,7 @@ class _Entry:
         self.mistakes: list[str] = []
 
     def read(self, item: object, source: str) -> Waiver | None:
-        """None where the check is not known; whether anything else is wrong, the mistakes say."""
+        """Return the waiver, or None if it names no check. Errors are appended to self.mistakes."""
         if isinstance(item, str):
             check = self._check(item, self.place)
             return Waiver(check, None, None, source) if check else None
@@ -159,7 +159,7 @@ class _Entry:
         if value is not None and not isinstance(value, str):
             self._wrong(f"{self.place}.reason", value, "a string")
             return None
-        # On one line, as reports show it.
+        # Collapse whitespace, because reports show the reason on one line.
         return " ".join((value or "").split()) or None
 
     def _until(self, value: object) -> datetime.date | None:

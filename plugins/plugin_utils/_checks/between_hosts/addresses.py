@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The addresses and names that Kubespray will give the hosts: of the right family, unambiguous and unique."""
+"""Check that the addresses and names that Kubespray will use are unique, unambiguous and of the right IP version."""
 
 from __future__ import annotations
 
@@ -61,7 +61,10 @@ _LOCAL_BRIDGE = re.compile(r"(docker|podman|cni-podman|nerdctl|virbr|lx[cd]br)\d
 
 @dataclass(frozen=True)
 class Node:
-    """variables has those of VARIABLES that are set; probed is what node_probe found, if it ran."""
+    """An inventory host.
+
+    `variables` holds the VARIABLES that are set. `probed` is the node_probe result, or None if the probe did not run.
+    """
 
     groups: frozenset[str] = frozenset()
     variables: Mapping[str, Any] = field(default_factory=dict)
@@ -78,7 +81,10 @@ class Node:
         return [family for family, on in stacks.items() if boolean(on, strict=False)]
 
     def address(self, family: int, access: bool = False) -> str | None:
-        """As the role network_facts computes it. None if unknown, such as a template that needs facts."""
+        """Return the node address as Kubespray's network_facts role computes it.
+
+        Return None if it is unknown, for example because its template needs facts.
+        """
         for name in (f"access_{_IP[family]}", _IP[family]) if access else (_IP[family],):
             if name in self.variables:
                 return _address(self.variables[name])
@@ -91,7 +97,7 @@ def _address(value: object) -> str | None:
 
 
 def judge(nodes: Mapping[str, Node]) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its host. nodes includes the hosts outside --limit."""
+    """Yield (host, finding) pairs. `nodes` includes the hosts outside --limit."""
     for host, node in nodes.items():
         yield from ((host, each) for each in isolated("ip_wrong_family", _wrong_family, node))
         yield from ((host, each) for each in isolated("ip_not_set", _not_set, node))
@@ -132,7 +138,7 @@ def _not_set(node: Node) -> Iterator[Finding]:
                     f"traffic. The host also has {some(others)}.",
                     f"{fix} If the node is already deployed, use its current address.",
                 )
-        # Otherwise default_route_missing blocks.
+        # With no default route and no address in the inventory, default_route_missing already blocks.
         elif found(network, "default") or node.variables.keys() & _IP.values():
             yield (block if family == node.families[0] else warn)(
                 "ip_not_set",
@@ -143,13 +149,13 @@ def _not_set(node: Node) -> Iterator[Finding]:
 
 
 def _other_networks(network: Mapping[str, Any], address: str) -> list[str]:
-    """The host's addresses in networks that might connect the nodes instead."""
+    """Return the host's addresses in other networks, which might be the intended node network."""
     chosen = ipaddress.ip_address(address)
     others = []
     for interface in subnets.host_interfaces(network):
         name = outside.printable(interface.get("name"))
         for each in map(ipaddress.ip_interface, interface["addresses"]):
-            # A single address is a virtual IP or the end of a tunnel.
+            # Skip /32 and /128 addresses: they are virtual IPs or tunnel endpoints.
             is_network = each.version == chosen.version and each.network.num_addresses > 1
             if is_network and chosen not in each.network and not _LOCAL_BRIDGE.fullmatch(name):
                 others.append(f"{outside.printable(str(each))} on {name}")
@@ -169,7 +175,7 @@ def _shared_addresses(nodes: Mapping[str, Node]) -> Iterator[tuple[str, Finding]
         if len(hosts) < 2 or _is_one_machine([nodes[host] for host in hosts]):
             continue
         name = f"access_{_IP[family]}" if access else _IP[family]
-        # Only servers are contacted by access_ip, so workers may share one behind NAT.
+        # Only control plane and etcd hosts are contacted at their access_ip, so workers behind NAT may share one.
         serves = any(nodes[host].groups & {roles.CONTROL_PLANE, roles.ETCD} for host in hosts)
         if access and (not serves or owners.get((False, family, address)) == hosts):
             continue
@@ -185,7 +191,7 @@ def _shared_addresses(nodes: Mapping[str, Node]) -> Iterator[tuple[str, Finding]
 
 
 def _is_one_machine(nodes: list[Node]) -> bool:
-    """One machine under several names is machine_id_duplicate; another ip would not fix it."""
+    """Return whether the nodes are the same machine. machine_id_duplicate reports that; a new ip would not help."""
     first, *rest = (
         (found(node.probed, "identity", "boot_id"), found(node.probed, "network", "interfaces"))
         for node in nodes

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""An agent on a host, over a connection of ssh: its start, its commands, its end."""
+"""Start a network test agent on a host over SSH, send it commands, and stop it."""
 
 from __future__ import annotations
 
@@ -24,33 +24,36 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host.boot import OPTI
 from . import answers
 from .answers import AgentError
 
-# The longest line that is taken from a host, and what it may say before its agent greets (a profile's greeting).
+# Byte limits for one line from a host, and for output before the agent's greeting (such as a login banner).
 _LONGEST_LINE = 1 << 20
 _MOST_NOISE = 1 << 18
-# How long the connections of agents that were told to end may take for that.
+# How long to wait for the ssh processes to exit after the agents are closed.
 _END_SECONDS = 2.0
 _LOOK_SECONDS = 0.02
 
 
 def remote_command(python: str, through_sudo: bool) -> str:
-    """The command that a host's login shell is to run; python is the path of its interpreter."""
+    """Return the shell command that starts the agent on a host. `python` is the path of the host's interpreter."""
     sudo = ("sudo", "-n", "--") if through_sudo else ()
     return "exec " + shlex.join([*sudo, python, *OPTIONS])
 
 
 class Agent:
-    """One agent. Every method that asks raises AgentError when no fit answer comes in time; it is of no use then."""
+    """The connection to one agent.
+
+    Methods raise AgentError if no valid response arrives in time; the agent is then unusable.
+    """
 
     def __init__(self, command: Sequence[bytes]) -> None:
-        """Start the process with which it is reached. Raises AgentError."""
-        # One for each direction: of a socket for both, what the other end said last is lost when it closes with some
-        # of its input unread, and that is why it closes.
+        """Start the ssh process that runs the agent. Raises AgentError."""
+        # Use one socket pair per direction. If the peer closes a bidirectional socket with input still unread, its last
+        # output is lost, and that output explains why it closed.
         try:
             self._input, stdin = socket.socketpair()
             self._output, stdout = socket.socketpair()
         except OSError as exc:
             raise AgentError(f"cannot start ssh: {exc.strerror}") from exc
-        # Never written to: it keeps the other way open while it is kept.
+        # Never written to. The reference keeps the read side of the connection open.
         self._writer: asyncio.StreamWriter | None = None
         self._input.setblocking(False)
         self._output.setblocking(False)
@@ -60,9 +63,9 @@ class Agent:
                     command,
                     stdin=stdin.fileno(),
                     stdout=stdout.fileno(),
-                    # Before the greeting it tells why there is none.
+                    # Merge stderr, which explains why an agent failed to start.
                     stderr=stdout.fileno(),
-                    # No terminal, so that ssh can never stop to ask a person.
+                    # Detach from the terminal, so that ssh can never block on a prompt.
                     start_new_session=True,
                 )
             except OSError as exc:
@@ -92,7 +95,7 @@ class Agent:
             if not line:
                 raise AgentError(f"the network test agent did not start: {answers.shown(said)}")
             if token in line:
-                # Whatever the login says before it in the same line.
+                # Skip any login output that precedes the JSON on the same line.
                 return answers.greeting(answers.decode(line[max(line.find(b"{"), 0) :]))
             heard += len(line)
             said = line.strip() or said
@@ -117,7 +120,7 @@ class Agent:
         return answers.decode(line)
 
     async def _send(self, data: bytes) -> None:
-        # Whoever does not listen any more has said why.
+        # If the process has exited, the next read returns its error message.
         with contextlib.suppress(BrokenPipeError, ConnectionResetError):
             await asyncio.get_running_loop().sock_sendall(self._input, data)
 
@@ -129,7 +132,7 @@ class Agent:
             raise AgentError("the host returned a line that is too long") from exc
 
     def close(self) -> None:
-        """Let it end: its input does."""
+        """Close the sockets. The agent exits when its stdin reaches end of file."""
         self._input.close()
         if self._writer is None:
             self._output.close()

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What agents answer, made sure of: a host may be broken or hostile, and none of it reaches anybody unchecked."""
+"""Validate and parse agent responses, which are untrusted: a host may be broken or hostile."""
 
 from __future__ import annotations
 
@@ -19,18 +19,18 @@ from ..._text import outside
 
 _LONGEST_WORD = 40
 _LONGEST_REASON = 200
-# Of a wall clock in seconds and of a round trip: what is beyond is no measurement.
+# The upper bound for a plausible Unix time or round-trip time, in seconds.
 _MOST_SECONDS = 1e11
 FIREWALLS = ("ufw", "firewalld")
 
 
 class AgentError(Exception):
-    """Nothing, or nothing more, can be measured with a host's agent; the text says why."""
+    """A host's agent failed to start or stopped working. The message gives the reason."""
 
 
 @dataclass(frozen=True)
 class Greeting:
-    """What an agent says first; address is the one of its default route."""
+    """An agent's first message. `address` is the source address of the host's default route."""
 
     address: str | None
     firewall: str | None
@@ -39,9 +39,9 @@ class Greeting:
 
 @dataclass(frozen=True)
 class Listening:
-    """What became of each port that was to be opened, in their order, and the two more that the kernel chose.
+    """The response to `listen`: the state of each requested port, in order, and two kernel-assigned spare ports.
 
-    A spare port is 0 where it could not be opened.
+    A spare port is 0 if it could not be opened.
     """
 
     states: tuple[str, ...]
@@ -51,7 +51,7 @@ class Listening:
 
 @dataclass(frozen=True)
 class Mtu:
-    """Of a path, in bytes: what the interface may send, and the largest packet that arrived."""
+    """MTU measurements in bytes: the MTU of the outgoing interface, and the largest packet that arrived."""
 
     interface: int | None
     largest: int | None
@@ -59,7 +59,7 @@ class Mtu:
 
 @dataclass(frozen=True)
 class Probed:
-    """Of one target: what became of each port in their order, round trips in seconds, and the path."""
+    """The results for one target: the state of each port in order, round-trip times in seconds, and the path MTU."""
 
     ports: tuple[str, ...]
     round_trips: tuple[float, ...]
@@ -67,7 +67,7 @@ class Probed:
 
 
 def decode(line: bytes) -> Mapping[str, Any]:
-    """A line of an agent as a JSON object. Raises AgentError, also with the agent's own complaint."""
+    """Parse an agent's line as a JSON object. Raises AgentError if it is invalid or reports an error."""
     try:
         answer = json.loads(line)
     except (ValueError, RecursionError):
@@ -80,13 +80,13 @@ def decode(line: bytes) -> Mapping[str, Any]:
 
 
 def shown(said: bytes) -> str:
-    """What a host said, fit to be shown."""
+    """Return host output as printable, truncated text for a message."""
     text = "".join(filter(str.isprintable, said.decode("utf-8", errors="replace"))).strip()
     return text[:_LONGEST_REASON].rstrip(".") or "no printable output"
 
 
 def greeting(answer: Mapping[str, Any]) -> Greeting:
-    """The first answer."""
+    """Parse an agent's first message."""
     firewall = answer.get("firewall")
     return Greeting(
         host_address(answer.get("address")),
@@ -96,7 +96,7 @@ def greeting(answer: Mapping[str, Any]) -> Greeting:
 
 
 def host_address(value: Any) -> str | None:
-    """An IP address that another host can connect to; None for everything else."""
+    """Return `value` as a normalized IP address if other hosts could connect to it, else None."""
     known = outside.address(value)
     if known is None:
         return None
@@ -106,12 +106,12 @@ def host_address(value: Any) -> str | None:
 
 
 def clock(answer: Mapping[str, Any]) -> float:
-    """The time that it is on a host, in seconds since 1970."""
+    """Parse the response to `time`: the host's Unix time."""
     return _number(answer.get("time"))
 
 
 def listening(answer: Mapping[str, Any], count: int) -> Listening:
-    """The answer to listen with that many ports."""
+    """Parse the response to a `listen` command with `count` ports."""
     spare = answer.get("spare")
     if not isinstance(spare, Mapping):
         raise _strange()
@@ -123,7 +123,7 @@ def listening(answer: Mapping[str, Any], count: int) -> Listening:
 
 
 def probed(answer: Mapping[str, Any], counts: Sequence[int]) -> list[Probed]:
-    """The answer to probe; counts are the numbers of ports of each target."""
+    """Parse the response to `probe`. `counts` has the number of ports of each target."""
     return [
         _target(each, count)
         for each, count in zip(_list(answer.get("targets"), len(counts)), counts, strict=True)
@@ -156,7 +156,7 @@ def _word(value: Any) -> str:
 
 
 def _number(value: Any) -> float:
-    # Not a number is not less than anything either.
+    # NaN fails the range comparison too.
     if (
         isinstance(value, bool)
         or not isinstance(value, (int, float))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""All checks that compare hosts with each other by what their own probes said."""
+"""Run the checks that compare the hosts' probe results with each other."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ from . import addresses, clones, first_install, sizes, subnets
 
 
 def known(probes: Mapping[str, object]) -> dict[str, Mapping[str, Any]]:
-    """What was found on each host, without those that said nothing: they have a row of their own.
+    """Return the data that node_probe collected on each host. `probes` maps host names to node_probe results.
 
-    probes maps each host to the result of its node_probe.
+    Hosts without data are omitted, because their failure is reported separately.
     """
     return {
         host: probe["host"]
@@ -37,12 +37,12 @@ def check(
     inventory: Mapping[str, addresses.Node] | None = None,
     control_plane: Sequence[str] = (),
 ) -> dict[str, Any]:
-    """What between_check returns.
+    """Return the result of between_check.
 
-    found is what known() returned, settings the result of kubespray_settings; nodes is the number of hosts that get a
-    part of the pod network, others are the addresses of the cluster's hosts that are not in found.
-    inventory has the hosts whose addresses and names are compared. control_plane is empty in a batch, which
-    leaves first_install.py to the merge.
+    `found` is the result of known(), and `settings` that of kubespray_settings. `nodes` is the number of hosts that get
+    a pod CIDR. `others` are the addresses of cluster hosts that are not in `found`. `inventory` has the hosts whose
+    addresses and names are compared. `control_plane` is empty in a batch run, which defers the checks in
+    first_install.py until the batches are merged.
     """
     network = settings.get("network")
     judged = {host: Judged() for host in found}

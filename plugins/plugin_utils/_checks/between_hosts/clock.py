@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the clocks of the hosts agree."""
+"""Check that the hosts' clocks agree."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ CHECKS = (
         escalates=True,
     ),
 )
-# etcd warns of one second between its members; of minutes, certificates that were just made are not valid yet.
+# etcd warns at one second of offset between members. At minutes, newly issued certificates are not yet valid.
 THRESHOLDS = {"clock_offset_seconds": 0.5, "clock_offset_block_seconds": 60.0}
 _FIX = Fix(
     "Install a time service, such as systemd-timesyncd or chrony, with NTP servers that this host can reach. Then "
@@ -46,23 +46,24 @@ _FIX = Fix(
 
 @dataclass(frozen=True)
 class Clock:
-    """How far a clock is ahead of the one here, in seconds, give or take error."""
+    """A host's clock offset from the control node (positive if ahead) and its uncertainty, in seconds."""
 
     offset: float
     error: float
 
 
 def read(exchanges: Sequence[Exchange]) -> Clock:
-    """The offset by the quickest exchange: where in it the clock was read is all that is not known."""
+    """Estimate the offset from the fastest exchange. The uncertainty is half of its round-trip time."""
     best = min(exchanges, key=lambda each: each.received - each.sent)
     half = (best.received - best.sent) / 2
     return Clock(best.remote - best.sent - half, half)
 
 
 def median(clocks: Mapping[str, Clock]) -> float:
-    """The offset that is judged against, in seconds.
+    """Return the median offset in seconds, which is the reference for all hosts.
 
-    Of an even number the clock here is one more, so that it is somebody's, and with two it tells which is wrong.
+    With an even number of hosts, the control node's clock is included. The median is then a real clock, and with two
+    hosts it shows which one is wrong.
     """
     offsets = [clock.offset for clock in clocks.values()]
     return statistics.median(offsets if len(offsets) % 2 else [*offsets, 0.0])
@@ -71,7 +72,7 @@ def median(clocks: Mapping[str, Clock]) -> float:
 def judge(
     name: str, clocks: Mapping[str, Clock], thresholds: Mapping[str, float]
 ) -> Iterator[Finding]:
-    """What the clocks say of one host, which must be among them."""
+    """Yield the clock finding for the host `name`, which must be in `clocks`."""
     if len(clocks) < 2:
         yield Skipped("clock_offset", "No other host reported its time for comparison.")
         return

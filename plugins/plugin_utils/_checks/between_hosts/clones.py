@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a host must have for itself: a host that is a copy of another has it from there."""
+"""Detect identifiers that should be unique but are shared, typically because hosts were cloned."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from .names import listed, texts
 
 @dataclass(frozen=True)
 class _Kind:
-    """One thing of which each host should have its own; key is where host.identity has it."""
+    """A kind of identifier that should be unique per host. `key` is its key in host.identity."""
 
     check: Check
     key: str
@@ -131,19 +131,19 @@ _KINDS = (
 )
 CHECKS = tuple(kind.check for kind in _KINDS)
 
-# What firmware has for a UUID if its maker did not care.
+# Placeholder UUIDs that firmware reports if the vendor did not set one.
 _NO_UUID = frozenset({
     "00000000-0000-0000-0000-000000000000", "ffffffff-ffff-ffff-ffff-ffffffffffff",
     "03000200-0400-0500-0006-000700080009", "not settable", "not present",
 })  # fmt: skip
-# Calico gives all its interfaces one address, and that of VRRP is one of several hosts on purpose.
+# MAC addresses that are shared by design: that of all Calico interfaces, and VRRP's virtual ones.
 _SHARED_MAC = re.compile(r"ee:ee:ee:ee:ee:ee|00:00:5e:00:0[12]:[0-9a-f]{2}", re.IGNORECASE)
 
 
 def judge(
     identities: Mapping[str, Mapping[str, Any] | None],
 ) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its host; identities maps each to its host.identity, None where that is not known."""
+    """Yield (host, finding) pairs. `identities` maps each host to its host.identity, or None if unknown."""
     if len(identities) < 2:
         for host in identities:
             for check in CHECKS:
@@ -161,7 +161,7 @@ def _duplicates(
     copies: set[str] = set()
     values = {host: _values(kind, identity) for host, identity in identities.items()}
     for hosts, shared in _shared(values):
-        # Containers have the product UUID of the machine that they run on, and are no copies of each other.
+        # Containers share the product UUID of the underlying machine without being clones.
         if kind.key == "product_uuid" and _one_kernel([identities[host] for host in hosts]):
             continue
         problem = _problem(kind, hosts, shared)
@@ -183,7 +183,7 @@ def _values(kind: _Kind, identity: Mapping[str, Any] | None) -> list[str]:
 
 
 def _shared(values: Mapping[str, list[str]]) -> Iterator[tuple[tuple[str, ...], list[str]]]:
-    """The hosts that have values in common, each set of hosts once with all of these values."""
+    """Yield (hosts, values) for each set of hosts that share one or more values."""
     owners: dict[str, list[str]] = {}
     for host, own in values.items():
         for value in own:
@@ -196,7 +196,7 @@ def _shared(values: Mapping[str, list[str]]) -> Iterator[tuple[tuple[str, ...], 
 
 
 def _one_kernel(identities: list[Mapping[str, Any] | None]) -> bool:
-    """Whether they all run on one kernel, by the id that it made when it was started."""
+    """Return whether all the hosts run on the same kernel, judging by its boot ID."""
     boots = {identity.get("boot_id") for identity in identities if isinstance(identity, Mapping)}
     return len(boots) == 1 and None not in boots
 

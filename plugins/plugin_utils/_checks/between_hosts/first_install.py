@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Findings of other checks that block depending on the state of the control plane hosts.
+"""Raise other checks' warnings to blocking findings, depending on the state of the control plane hosts.
 
-Those checks see one host or only the inventory, so they warn.
+Those checks see only one host or only the inventory, so they can only warn.
 """
 
 from __future__ import annotations
@@ -27,7 +27,10 @@ POOL, ENDPOINT = "network_misconfigured", "api_endpoint_unreachable"
 def calico_pools(
     probed: Mapping[str, Any], control_plane: Sequence[str], network: Mapping[str, Any] | None
 ) -> Iterator[Finding]:
-    """Kubespray compares a pool with the pod subnet only when it creates the pool."""
+    """Block on a Calico pool outside the pod subnet, but only before the first installation.
+
+    Kubespray compares the two only when it creates the pool.
+    """
     if {found(probed, host, "kubeadm", "ran") for host in control_plane} != {False}:
         return
     subnets = {each.network.version: each for each in wanted.read(network) if each.what == "pod"}
@@ -47,7 +50,10 @@ def calico_pools(
 def load_balancer(
     probed: Mapping[str, Any], control_plane: Sequence[str]
 ) -> Iterator[tuple[str, Finding]]:
-    """keepalived that tracks the API server holds its virtual IP back until one runs."""
+    """Block on an unreachable API load balancer, unless keepalived explains it.
+
+    A keepalived that tracks the API server does not assign its virtual IP until an API server runs.
+    """
     if not control_plane:
         return
     endpoints = {host: found(each, "api_endpoint") or {} for host, each in probed.items()}
@@ -55,7 +61,7 @@ def load_balancer(
     if any(each.get("state") == "open" for each in endpoints.values()):
         reason = "although other hosts connect to it"
     elif any(each.get("keepalived") for each in endpoints.values()):
-        # Also on an installed cluster: a run may be needed to bring the API servers back.
+        # Do not block an installed cluster either: a run may be needed to restore its API servers.
         return
     elif all(endpoints.get(host) for host in control_plane):
         reason = "and no keepalived in the cluster manages its address"

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The measurement itself: agents on all hosts at a time, the hubs throughout and the workers in batches."""
+"""Measure the network between hosts with an agent on each.
+
+Agents on hubs (control plane and etcd hosts) run throughout; agents on workers run in batches.
+"""
 
 from __future__ import annotations
 
@@ -28,28 +31,29 @@ from .agents import Agent, end
 from .answers import AgentError
 from .plan import Pair, Peer, Port
 
-# Workers that have an agent at a time, and agents that start at a time: a start is a process here and a login there.
+# The maximum number of worker agents running at once, and of agents starting at once. Each start costs a local process
+# and an SSH login.
 _BATCH = 200
 _STARTS = 32
-# Open files that are left to everything else, when they are few.
+# File descriptors reserved for other uses when the open file limit is low.
 _OTHER_FILES = 64
 _EXCHANGES = 5
 _SAMPLES = 5
-# A first packet that is lost is sent again after one second.
+# Long enough for TCP to retransmit a lost SYN, which happens after one second.
 _CONNECT_SECONDS = 2.5
-# An agent whose control node has gone without a word, such as behind a cut line, ends after so long without a command.
+# An agent exits after this long without a command, in case the connection to the control node was silently lost.
 _IDLE_SECONDS = 240
-# What a probe takes beside the connections: the sizes of packets, and the answer's way.
+# Time allowed for a probe in addition to its connection attempts: for the MTU test and for the response.
 _PROBE_SECONDS = 15.0
-# How often to look whether the control node's process is still there.
+# How often to check that the parent ansible-playbook process is still alive.
 _LOOK_SECONDS = 0.5
-# As many connections as an agent tries at a time.
+# The number of connections that an agent attempts concurrently.
 _AT_A_TIME = 256
 
 
 @dataclass(frozen=True)
 class Exchange:
-    """One question for the time, in seconds: sent and received by the clock here, remote by the clock there."""
+    """One time query, in Unix time: `sent` and `received` by the local clock, `remote` by the host's clock."""
 
     sent: float
     received: float
@@ -58,7 +62,10 @@ class Exchange:
 
 @dataclass
 class Measured:
-    """What was measured. lost says for each host without an agent why; the mappings have no such hosts."""
+    """The raw measurements. `lost` maps each host whose agent failed to the reason.
+
+    Hosts whose agent did not start are absent from the measurements.
+    """
 
     peers: dict[str, Peer]
     ports: list[Port]
@@ -66,10 +73,9 @@ class Measured:
     greetings: dict[str, answers.Greeting] = field(default_factory=dict)
     addresses: dict[str, str] = field(default_factory=dict)
     clocks: dict[str, list[Exchange]] = field(default_factory=dict)
-    # What became of each port that the host must offer: listening, in_use, denied, or the name of an error.
+    # The state of each port that a host must listen on: listening, in_use, denied, or an errno name.
     listening: dict[str, dict[Port, str]] = field(default_factory=dict)
-    # Of each pair (source, target) the ports that were tried: open, refused, unreachable, timeout, silent, closed,
-    # other.
+    # For each (source, target) pair, the result per port: open, refused, unreachable, timeout, silent, closed or other.
     results: dict[Pair, dict[Port, str]] = field(default_factory=dict)
     round_trips: dict[Pair, tuple[float, ...]] = field(default_factory=dict)
     mtus: dict[Pair, answers.Mtu] = field(default_factory=dict)
@@ -78,13 +84,14 @@ class Measured:
 def measure(
     peers: Sequence[Peer], ports: list[Port], neighbours: int, timeout: float, source: bytes
 ) -> Measured:
-    """Measure between the peers; source is that of the agent, timeout how long one may take to start, in seconds.
+    """Measure ports, latency, MTU and clocks between the peers.
 
-    Each worker is tried with so many hubs and neighbours.
+    Each worker is tested against `neighbours` hubs and as many other workers. `timeout` is the time in seconds that an
+    agent may take to start, and `source` is the agent's source code.
     """
     run = _Run(Measured({peer.name: peer for peer in peers}, ports), neighbours, timeout, source)
     asyncio.run(_unless_orphaned(run.all()))
-    # Not in the order in which hosts happened to answer.
+    # Sort, so that the results do not depend on the order in which the hosts responded.
     for measured in (run.found.results, run.found.round_trips, run.found.mtus):
         _sort(measured)
     return run.found
@@ -139,7 +146,7 @@ class _Run:
             await end(self._agents.values())
 
     def _alive(self, names: Iterable[str]) -> list[str]:
-        # Also one that was lost in an earlier batch is not asked again, and does not cost its time again.
+        # Also skip hosts lost in an earlier batch, to avoid waiting for their timeout again.
         lost = self.found.lost
         return [name for name in names if name in self.found.addresses and name not in lost]
 
@@ -180,7 +187,7 @@ class _Run:
         self.found.addresses[name] = address
 
     async def _exchange(self, agent: Agent) -> Exchange:
-        # By the clock that is not set while it is asked.
+        # Time the exchange with the monotonic clock, because the wall clock may be adjusted meanwhile.
         started, wall = time.monotonic(), time.time()
         answer = answers.clock(await agent.ask({"do": "time"}, self._timeout))
         return Exchange(wall, wall + time.monotonic() - started, answer)
@@ -195,7 +202,7 @@ class _Run:
         await _together(self._ask(source, each) for source, each in targets.items())
 
     def _reaches_itself(self, source: str, target: str) -> bool:
-        """If the source has the target's address too, its own agent would answer."""
+        """Return whether the source also has the target's address, so that its own agent would respond."""
         own = self.found.peers[source].bind or self.found.greetings[source].address
         return self.found.addresses[target] == own
 
@@ -207,14 +214,14 @@ class _Run:
             "timeout": _CONNECT_SECONDS,
             "targets": [each for each, _ports in asked],
         }
-        # Twice, as what gets no answer is tried again.
+        # Allow twice the connection timeout, because the agent retries ports that do not respond.
         bound = _PROBE_SECONDS + 2 * (1 + sum(counts) // _AT_A_TIME) * _CONNECT_SECONDS
         bound += sum(1 for each, _ports in asked if "samples" in each) * _CONNECT_SECONDS
         with _losing(self.found.lost, source):
             found = answers.probed(await self._agents[source].ask(command, bound), counts)
             for target, (_each, ports), each in zip(targets, asked, found, strict=True):
                 pair = (source, target)
-                # One more may be the spare one, which is nobody's port.
+                # Not strict: the results may end with the spare port, which is not a cluster port.
                 self.found.results[pair] = dict(zip(ports, each.ports, strict=False))
                 if each.round_trips:
                     self.found.round_trips[pair] = each.round_trips
@@ -222,12 +229,12 @@ class _Run:
                     self.found.mtus[pair] = each.mtu
 
     def _target(self, source: str, target: str) -> tuple[dict[str, Any], list[Port]]:
-        """What source is to try of target, as the agent wants it, and the ports in that."""
+        """Return the probe request from `source` to `target` in the agent's format, and the ports that it covers."""
         peers, states, spare = self.found.peers, self.found.listening[target], self._spares[target]
         ports, words = [], []
         for port in plan.wanted(peers[source], peers[target], self.found.ports):
             state = states.get(_offered(states, port), "")
-            # Nobody but an agent sends a UDP packet back.
+            # A port in use by another process can be tested only over TCP: only an agent echoes UDP packets.
             if state == "listening" or (state == "in_use" and port.protocol == plan.TCP):
                 ports.append(port)
                 words.append([port.protocol, port.number, state == "listening"])
@@ -247,12 +254,12 @@ class _Run:
 
 
 def _offered(states: Mapping[Port, str], port: Port) -> Port:
-    """The one of the offered ports that has this one's number: two groups may want the same."""
+    """Return the offered port with the same protocol and number as `port`; two groups may need the same one."""
     return next((each for each in states if each.key == port.key), port)
 
 
 def _batch(hubs: int) -> int:
-    """How many workers may have an agent at a time: each takes two open files."""
+    """Return the number of worker agents that fit within the open file limit, at two descriptors each."""
     soft, _hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     free = _BATCH if soft == resource.RLIM_INFINITY else (soft - _OTHER_FILES) // 2 - hubs
     return max(1, min(_BATCH, free))
@@ -260,12 +267,12 @@ def _batch(hubs: int) -> int:
 
 @contextlib.contextmanager
 def _losing(lost: dict[str, str], name: str) -> Iterator[None]:
-    """Keep the reason for which a host is lost, and let all others go on."""
+    """Record the host as lost if the block raises, so that the other hosts are still measured."""
     try:
         yield
     except AgentError as exc:
         lost[name] = str(exc)
-    except Exception as exc:  # our bug must not end the measurement of the other hosts
+    except Exception as exc:  # a bug of ours must not abort the other hosts
         lost[name] = f"{CRASH}{describe(exc)}"
 
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether a closed place has all that Kubespray downloads, whole, as one host sees it for all."""
+"""Check that an offline mirror has every file and image that Kubespray downloads. One host checks for all."""
 
 from __future__ import annotations
 
@@ -39,13 +39,16 @@ CHECKS = (
     ),
 )
 
-# As Go, and so an image, names what `uname -m` says; the others have one name.
+# Map `uname -m` output to the Go architecture names that images use. Other architectures need no mapping.
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 _WANTS_LOGIN, _MISSING = 401, 404
 
 
 def wants(downloads: Mapping[str, Any], machines: Iterable[str]) -> dict[str, Any]:
-    """What a host is to look at; downloads is that of kubespray_settings, machines are those of the cluster's hosts."""
+    """Return the files and images that a host should check.
+
+    `downloads` comes from kubespray_settings, and `machines` are the CPU architectures of the cluster's hosts.
+    """
     machines = sorted(set(machines))
     files_repo, registry_host = (f"{downloads[name]}/" for name in ("files_repo", "registry_host"))
     registries = {each["host"]: each for each in downloads["registries"]}
@@ -55,7 +58,7 @@ def wants(downloads: Mapping[str, Any], machines: Iterable[str]) -> dict[str, An
             for each in downloads["urls"]
             if each["url"].startswith(files_repo)
             and each["checksum"]
-            # get_url also accepts the URL of a checksum file.
+            # Skip checksums given as the URL of a checksum file, which get_url also accepts.
             and "://" not in each["checksum"]
             and set(machines) & set(each["machines"])
         ],
@@ -76,14 +79,14 @@ def wants(downloads: Mapping[str, Any], machines: Iterable[str]) -> dict[str, An
 
 
 def fingerprint(wants: Mapping[str, Any]) -> str:
-    """Tells whether the same is asked twice."""
+    """Return a hash that identifies the request, to recognize a repeated one."""
     return hashlib.sha256(json.dumps(wants, sort_keys=True).encode()).hexdigest()
 
 
 def proven(before: object, asked: str) -> dict[str, Any] | None:
-    """An earlier result of mirror_check, if that says that all of this is there: then nobody has to fetch it again.
+    """Return an earlier mirror_check result if it fully passed for the same request, to avoid downloading again.
 
-    What was wrong or not known is looked at again: somebody may have fixed it.
+    Failed or unknown results are not reused, because the user may have fixed the mirror.
     """
     if not isinstance(before, Mapping) or before.get("asked") != asked:
         return None
@@ -93,9 +96,9 @@ def proven(before: object, asked: str) -> dict[str, Any] | None:
 
 
 def answered(found: object, wants: Mapping[str, Any]) -> dict[str, list[dict[str, Any]]] | None:
-    """What module_utils/_host/mirror.py returned on a host, made sure of; None where that is something else.
+    """Validate the result of module_utils/_host/mirror.py. Return None if it is invalid.
 
-    A host may be broken or hostile: it speaks of what it was asked for and of nothing else.
+    A host may be broken or hostile, so only entries for the requested files and images are accepted.
     """
     said = {}
     for kind in ("files", "images"):
@@ -119,17 +122,18 @@ def _is_answer(given: object, names: Container[str]) -> bool:
 def judge(
     found: Mapping[str, Any], wants: Mapping[str, Any], host: str, elsewhere: bool
 ) -> Iterator[Finding]:
-    """The findings for what answered() returned of that host, which was asked for wants.
+    """Yield the findings for `found`, the validated response of `host` to the request `wants`.
 
-    elsewhere: Kubespray downloads on the control node (download_localhost), so that no host looks for the files.
+    `elsewhere` is true if Kubespray downloads on the control node (download_localhost). In that case no per-host check
+    looks for the files.
     """
     if not wants["files"]:
         yield Skipped("mirror_file_wrong", "No file with a checksum comes from files_repo.")
     if not wants["images"]:
         yield Skipped("mirror_image_missing", "No image comes from registry_host.")
     optional = {each["name"] for each in wants["images"] if each.get("optional")}
-    # Each host that needs it says itself where nothing answers, or where a file is not there at all:
-    # download_unreachable, registry_unreachable.
+    # An unreachable server or a missing file is only unknown here: download_unreachable and registry_unreachable report
+    # them on each affected host.
     for check, entries, silent, wrong in (
         (
             "mirror_file_wrong",

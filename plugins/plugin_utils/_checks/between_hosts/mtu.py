@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether packets arrive that are as large as those that Kubernetes will send."""
+"""Check that the path MTU between hosts is large enough for the cluster's packets."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .answers import Mtu
 from .plan import Pair
 
 CHECKS = (Check("mtu_path", "large packets reach the other hosts", "warn", Stage.NETWORK, BETWEEN),)
-# What each encapsulation adds to a packet of a pod, in bytes, over IPv4.
+# The overhead of each encapsulation over IPv4, in bytes.
 _OVERHEAD = {"vxlan": 50, "ipip": 20, "geneve": 58, "wireguard": 60}
 # Kubespray's variable for the MTU of pods, by network plugin.
 _VARIABLES = {"calico": "calico_mtu", "cilium": "cilium_mtu", "kube-ovn": "kube_ovn_mtu"}
@@ -30,7 +30,7 @@ _VARIABLES = {"calico": "calico_mtu", "cilium": "cilium_mtu", "kube-ovn": "kube_
 def judge(
     names: Iterable[str], mtus: Mapping[Pair, Mtu], settings: Mapping[str, Any]
 ) -> Iterator[tuple[str, Finding]]:
-    """What the paths between the hosts, as (source, target), say of each of these, with its host."""
+    """Yield (host, finding) pairs for the hosts in `names`. `mtus` is keyed by (source, target)."""
     network = _Network.read(settings)
     by_source: dict[str, dict[str, Mtu]] = {}
     by_target: dict[str, dict[str, Mtu]] = {}
@@ -38,14 +38,15 @@ def judge(
         by_source.setdefault(source, {})[target] = mtu
         if mtu.largest:
             by_target.setdefault(target, {})[source] = mtu
-    # Those whose large packets reach all others but one.
+    # Sources whose large packets reach every target except one.
     well = {
         source
         for source, paths in by_source.items()
         if sum(map(network.is_short, paths.values())) == 1
         and any(mtu.largest and not network.is_short(mtu) for mtu in paths.values())
     }
-    # The hosts that large packets reach from none of several others, or not from an only one that is well elsewhere.
+    # Targets that are the bottleneck: large packets from all their sources fail to arrive, and there are either several
+    # sources or a single one that reaches its other targets.
     narrow = {
         target: sources
         for target, sources in by_target.items()
@@ -82,7 +83,7 @@ def _of_host(
 
 @dataclass(frozen=True)
 class _Network:
-    """What of the pods' network counts here: pods is their configured MTU, 0 where the plugin finds it itself."""
+    """The MTU-related pod network settings. `pods` is the configured pod MTU, or 0 if the plugin detects it."""
 
     pods: int
     overhead: int
@@ -101,14 +102,14 @@ class _Network:
         )
 
     def is_short(self, mtu: Mtu) -> bool:
-        """Whether a path carries less than is wanted; one that carries nothing at all says nothing."""
+        """Return whether the path MTU is too small. False if no packet arrived at all, which proves nothing."""
         return bool(mtu.largest and mtu.largest < self._wanted(mtu))
 
     def _wanted(self, mtu: Mtu) -> int:
         return self.pods + self.overhead if self.pods else mtu.interface or 0
 
     def problem(self, how: str, short: Mapping[str, Mtu]) -> Problem:
-        """short has the path to or from each of the hosts that come after how."""
+        """Return the warning for the paths in `short`, keyed by the other host. `how` words the direction."""
         largest, wanted = min((mtu.largest or 0, self._wanted(mtu)) for mtu in short.values())
         why = "the MTU of the interface"
         if self.pods:

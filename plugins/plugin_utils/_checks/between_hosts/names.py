@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Hosts, and what hosts said, in a sentence."""
+"""Format host lists and host-reported values for messages."""
 
 from __future__ import annotations
 
@@ -14,17 +14,17 @@ from collections.abc import Collection, Iterable
 from ..._text.outside import printable
 from ..._text.words import some
 
-# Of more hosts than that a sentence has only the number.
+# A message names at most this many hosts and only counts the rest.
 _MOST_HOSTS = 100
 _LONGEST = 80
 
 
 def listed(hosts: Collection[str]) -> str:
-    """All of the hosts, as long as a person could read them."""
+    """Join the host names, up to _MOST_HOSTS of them."""
     return some(hosts, _MOST_HOSTS)
 
 
 def texts(values: Iterable[object]) -> list[str]:
-    """Those of the values that a host should have sent: texts, made fit to be shown, each once."""
+    """Return the distinct non-empty strings among `values`, truncated and made printable."""
     shown = (printable(value.strip(), _LONGEST) for value in values if isinstance(value, str))
     return list(dict.fromkeys(text for text in shown if text))

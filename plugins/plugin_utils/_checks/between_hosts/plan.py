@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which hosts try which ports of which others."""
+"""Plan the network test: which hosts probe which ports on which other hosts."""
 
 from __future__ import annotations
 
@@ -18,22 +18,22 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host.ruleset import P
 from ..._text.outside import show
 from ..._text.words import MistakesError
 
-# Beyond these groups etcd and the control plane have no members.
+# Hosts in these groups are "hubs": every hub is tested against every other hub.
 HUB_GROUPS = frozenset({"kube_control_plane", "etcd"})
 TCP, UDP = "tcp", "udp"
-# Who is not root may not listen below it.
+# Only root can listen on lower ports.
 _FIRST_UNPRIVILEGED = 1024
 
 Pair = tuple[str, str]
 
 
 class PlanError(MistakesError):
-    """What is to be measured is not clear."""
+    """The settings that define the network test are invalid."""
 
 
 @dataclass(frozen=True)
 class Port:
-    """A port that hosts of the group on must offer to hosts of the group source; why is a short noun phrase."""
+    """A port that hosts in the group `on` must open to hosts in the group `source`. `why` names its purpose."""
 
     number: int
     protocol: str
@@ -43,12 +43,12 @@ class Port:
 
     @property
     def label(self) -> str:
-        """For a person."""
+        """The port as shown in messages, such as "TCP 2379 (etcd)"."""
         return f"{self.protocol.upper()} {self.number} ({self.why})"
 
     @property
     def key(self) -> tuple[str, int]:
-        """What a listener and a connection know of it."""
+        """The (protocol, number) pair that identifies the socket."""
         return self.protocol, self.number
 
     @property
@@ -58,12 +58,11 @@ class Port:
 
 @dataclass(frozen=True)
 class Peer:
-    """A host that is measured.
+    """A host in the network test.
 
-    groups are the names of its groups; bind is the address that it listens on and address the one that the others
-    use. Where the inventory has none of the two, it is that of the host's default route, and without such a route
-    fallback. command starts the agent. drops are the ports, by protocol and number, that rules of the host may close,
-    and where these begin.
+    `bind` is the address that it listens on, and `address` the one that other hosts connect to. If the inventory sets
+    neither, the address of the default route is used, or `fallback` if there is no such route. `command` starts the
+    agent. `drops` pairs each (protocol, number) that the host's firewall may block with the location of those rules.
     """
 
     name: str
@@ -76,12 +75,12 @@ class Peer:
 
     @property
     def is_hub(self) -> bool:
-        """Whether it is tried against every other hub."""
+        """Whether the host runs the control plane or etcd. Every hub is tested against every other hub."""
         return bool(self.groups & HUB_GROUPS)
 
 
 def read_ports(settings: Mapping[str, Any]) -> list[Port]:
-    """The ports of what kubespray_settings returned that other hosts connect to. Raises PlanError."""
+    """Return the ports that other hosts connect to, from the result of kubespray_settings. Raises PlanError."""
     ports: list[Port] = []
     mistakes: list[str] = []
     entries = settings.get("ports") or []
@@ -93,7 +92,7 @@ def read_ports(settings: Mapping[str, Any]) -> list[Port]:
             mistakes.append(f"{where} is {show(entry)}; it must be a dictionary")
             continue
         if entry.get("from") is None:
-            # Only the host itself connects to it.
+            # The port is only used locally.
             continue
         number, protocol = entry.get("port"), entry.get("protocol")
         if not isinstance(number, int) or isinstance(number, bool) or not 0 < number < 65536:
@@ -115,12 +114,12 @@ def read_ports(settings: Mapping[str, Any]) -> list[Port]:
 
 
 def offered(groups: frozenset[str], ports: Sequence[Port]) -> list[Port]:
-    """The ports that a host of these groups must listen on, each number once."""
+    """Return the distinct ports that a host in these groups must listen on."""
     return _once(port for port in ports if port.on in groups)
 
 
 def wanted(source: Peer, target: Peer, ports: Sequence[Port]) -> list[Port]:
-    """The ports of target that source must reach, each number once."""
+    """Return the distinct ports on `target` that `source` must reach."""
     return _once(
         port for port in ports if port.on in target.groups and port.source in source.groups
     )
@@ -134,14 +133,14 @@ def _once(ports: Iterator[Port]) -> list[Port]:
 
 
 def hub_pairs(hubs: Sequence[str]) -> list[Pair]:
-    """Every hub against every other, as (source, target)."""
+    """Return every ordered (source, target) pair of hubs."""
     return [(source, target) for source in hubs for target in hubs if source != target]
 
 
 def worker_pairs(workers: Sequence[str], hubs: Sequence[str], neighbours: int) -> list[Pair]:
-    """Each worker with that many hubs, both ways, and against that many workers after it in a ring.
+    """Pair each worker with `neighbours` hubs in both directions, and with the next `neighbours` workers in a ring.
 
-    So each worker is tried by as many as it tries. The hubs take turns.
+    Each worker is thus probed by as many hosts as it probes. Hubs are assigned round-robin.
     """
     pairs: list[Pair] = []
     for place, worker in enumerate(workers):

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether hosts reach each other's ports."""
+"""Check that the hosts can reach each other's ports."""
 
 from __future__ import annotations
 
@@ -46,12 +46,15 @@ _SAID = {
     "other": "something other than this host answers, such as a proxy or a host with the same address",
 }
 _MOST_PORTS = 8
-# Of more hosts than these a command names the networks.
+# With more source addresses than this, a firewall command lists their networks instead.
 _MOST_ADDRESSES = 4
 
 
 def judge(name: str, measured: Measured, deaf: Collection[str]) -> Iterator[Finding]:
-    """What the tried ports say of one host, which must have had an agent; deaf are those that cut_off() names."""
+    """Yield the port findings for the host `name`, whose agent must have started.
+
+    `deaf` is the result of cut_off().
+    """
     if not measured.ports:
         yield Skipped(
             "port_blocked",
@@ -65,7 +68,7 @@ def judge(name: str, measured: Measured, deaf: Collection[str]) -> Iterator[Find
     yield from _untested(states)
     if name in deaf:
         yield _cut_off(name, measured)
-    # In the order of the inventory, whoever answered first.
+    # Use inventory order, not the order of the responses.
     tried = {
         source: measured.results[source, name]
         for source in measured.peers
@@ -100,7 +103,10 @@ def _untested(states: dict[Port, str]) -> Iterator[Finding]:
 
 
 def cut_off(measured: Measured) -> set[str]:
-    """The hosts that reached no port of any other, while others reach those hosts: it is not the targets' fault."""
+    """Return the hosts that reached no port on any target, although other hosts reached those targets.
+
+    The fault is then on the source's side.
+    """
     reached = {
         target
         for (_source, target), results in measured.results.items()
@@ -139,9 +145,10 @@ def _cut_off(name: str, measured: Measured) -> Problem:
 
 
 def _blocked(tried: dict[str, dict[Port, str]]) -> Iterator[tuple[str, list[Port], list[str]]]:
-    """What failed alike: the result, the ports, and the sources, which need not all want all of these ports.
+    """Group the failed probes as (result, ports, sources). Not every source in a group needs every port in it.
 
-    Ports that nobody reached have one cause, whoever wants them; of the others each has its own sources.
+    Ports that failed in the same way for all of their sources form one group, as they probably share a cause. Other
+    ports are grouped by their exact set of failing sources.
     """
     by_port: dict[Port, dict[str, str]] = {}
     for source, results in tried.items():
@@ -188,7 +195,7 @@ def _labels(ports: Sequence[Port]) -> str:
 
 
 def _fix(name: str, measured: Measured, ports: Sequence[Port], sources: Sequence[str]) -> str:
-    """One sentence; with commands where rules of the host itself are known that may be at fault."""
+    """Return the fix, with firewall commands if the host has known rules that may block the ports."""
     keys = {port.key for port in ports}
     addresses = [measured.addresses[source] for source in sources]
     places = {
@@ -197,7 +204,7 @@ def _fix(name: str, measured: Measured, ports: Sequence[Port], sources: Sequence
         if key in keys and firewall_commands.covers(place, addresses)
     }
     firewall = measured.greetings[name].firewall
-    # That its rules are not known may be for want of root.
+    # A firewall is active, but its rules may have been unreadable without root.
     if not places and firewall:
         places = {Place(firewall): None}
     origins = _origins(addresses)
@@ -217,7 +224,7 @@ def _fix(name: str, measured: Measured, ports: Sequence[Port], sources: Sequence
 
 
 def _origins(addresses: Sequence[str]) -> list[str]:
-    """The addresses themselves, or the /24 and /64 that they are in."""
+    """Return the addresses if there are few, or else their /24 or /64 networks."""
     if len(addresses) <= _MOST_ADDRESSES:
         return list(addresses)
     networks = (

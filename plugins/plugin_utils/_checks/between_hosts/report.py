@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What was measured between the hosts, judged: one answer for each host, one for the cluster, and the figures."""
+"""Evaluate the network measurements into results per host, a result for the cluster, and the raw figures."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from . import clock, mtu, ports, rtt
 from .measure import Measured
 
 THRESHOLDS: dict[str, float] = dict(clock.THRESHOLDS)
-# Of ports that are not open so many are returned one by one.
+# The maximum number of blocked ports that the result lists individually.
 _MOST_BLOCKED = 500
 
 
@@ -36,9 +36,10 @@ def report(
     settings: Mapping[str, Any],
     limits: Mapping[str, float],
 ) -> dict[str, Any]:
-    """The values that peer_probe returns; without maps the hosts on which no agent could be started to the reason.
+    """Return the result of peer_probe.
 
-    members are the etcd members, also those without an agent; limits are the thresholds.
+    `without` maps each host on which no agent could be started to the reason. `members` are all etcd members, including
+    those without an agent. `limits` are the thresholds.
     """
     clocks = {name: clock.read(each) for name, each in measured.clocks.items()}
     lost = {**without, **measured.lost}
@@ -69,7 +70,7 @@ def report(
         if name in measured.addresses and (name not in lost or name in sources):
             judged.add(mtu.CHECKS, paths.get(name, ()))
         else:
-            # Lost afterwards, it had listened and told its time before.
+            # A host that was lost after its agent started still has clock and port results, but no MTU results.
             missing += mtu.CHECKS
         reason = f"The network between this host and the others was not tested: {lost.get(name)}."
         judged.add(missing, (Unknown(check.id, reason) for check in missing))
@@ -95,9 +96,9 @@ def report(
 
 
 def thresholds(given: Mapping[str, Any]) -> tuple[dict[str, float], list[str]]:
-    """The thresholds of these checks, with those that are given in place, and all that is wrong with them.
+    """Return the thresholds with the user's overrides applied, and an error for each invalid override.
 
-    Those of other checks are not looked at.
+    Overrides for other checks are ignored.
     """
     values, mistakes = dict(THRESHOLDS), []
     for name in THRESHOLDS.keys() & given.keys():
@@ -113,7 +114,7 @@ def thresholds(given: Mapping[str, Any]) -> tuple[dict[str, float], list[str]]:
 
 
 def blocking(found: Mapping[str, Any]) -> str:
-    """What blocks, for a person, from the values of report(); empty if nothing does."""
+    """Return the blocking problems in the result of report() as text, or "" if there are none."""
     return joined(
         f"{name}: {problem['message']} Fix: {problem['fix']}"
         for name, judged in found["hosts"].items()
@@ -144,7 +145,7 @@ def _ports(measured: Measured) -> dict[str, Any]:
 
 
 def _pairs(measured: Measured) -> dict[str, dict[str, dict[str, int]]]:
-    """From each host to each other how many ports were tried and how many of them were open."""
+    """Return the number of probed and of open ports, by source and target."""
     pairs: dict[str, dict[str, dict[str, int]]] = {}
     for (source, target), results in measured.results.items():
         if results:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the configured timing of etcd fits the round trips between its members."""
+"""Check that etcd's heartbeat interval and election timeout suit the round-trip times between its members."""
 
 from __future__ import annotations
 
@@ -28,16 +28,16 @@ CHECKS = (
         BETWEEN,
     ),
 )
-# etcd's advice: a heartbeat of 0.5 to 1.5 round trips, an election timeout of at least 10 of them.
+# etcd recommends a heartbeat interval of 0.5 to 1.5 round trips, and an election timeout of at least 10.
 _ELECTION_ROUND_TRIPS = 10
 _ELECTION_HEARTBEATS = 10
-# etcd takes no longer election timeout.
+# The maximum election timeout that etcd accepts.
 _MOST_ELECTION_MS = 50000
 _STEP_MS = 50
 
 
 def matrix(round_trips: Mapping[Pair, Sequence[float]]) -> dict[str, dict[str, float]]:
-    """The median round trip of each pair, from and to, in milliseconds."""
+    """Return the median round-trip time in milliseconds, by source and target."""
     by_source: dict[str, dict[str, float]] = {}
     for (source, target), seconds in round_trips.items():
         by_source.setdefault(source, {})[target] = round(statistics.median(seconds) * 1000, 3)
@@ -47,7 +47,7 @@ def matrix(round_trips: Mapping[Pair, Sequence[float]]) -> dict[str, dict[str, f
 def judge(
     members: Sequence[str], rtt_ms: Mapping[str, Mapping[str, float]], settings: Mapping[str, Any]
 ) -> Iterator[Finding]:
-    """What the round trips say of the cluster's etcd, whose members these are."""
+    """Compare the slowest round trip between the etcd `members` with etcd's timing settings."""
     if len(members) < 2:
         yield Skipped("etcd_rtt_high", "There are fewer than two etcd members.")
         return
@@ -92,7 +92,7 @@ def judge(
 
 
 def _milliseconds(etcd: Mapping[str, Any], key: str) -> float | None:
-    """A number of the settings, which Kubespray has as text."""
+    """Parse a duration that Kubespray stores as a string. Return None if it is missing or invalid."""
     try:
         value = float(etcd[key])
     except (KeyError, TypeError, ValueError):

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The networks of pods and services against each other, and their sizes against the number of nodes."""
+"""Check that the pod and service networks do not overlap and are large enough."""
 
 from __future__ import annotations
 
@@ -50,12 +50,12 @@ CHECKS = (
     ),
 )
 
-# kubeadm refuses less: its constant MinimumAddressesInServiceSubnet, since DNS has the tenth address.
+# kubeadm's MinimumAddressesInServiceSubnet: the DNS Service takes the tenth address.
 _LEAST_SERVICES = 10
 
 
 def judge(settings: Mapping[str, Any] | None, nodes: int) -> Iterator[Finding]:
-    """The networks against each other, and their sizes; settings is that of kubespray_settings, nodes a number."""
+    """Yield the findings. `settings` is "network" from kubespray_settings, and `nodes` is the node count."""
     wanted = read(settings)
     pods = [each for each in wanted if each.check == "pod_network_overlap"]
     services = [each for each in wanted if each.check == "service_network_overlap"]

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The networks of pods and services, against the hosts' own networks."""
+"""Check that the pod and service networks do not overlap the hosts' own networks."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ CHECKS = (
     ),
 )
 
-# Where a live cluster itself puts addresses and routes of pods and services.
+# Interfaces on which a running cluster puts its own pod and Service addresses and routes.
 _OWN = re.compile(
     r"(cali|lxc|veth|tap)[0-9a-f]{6,}|(vxlan|vxlan-v6|wireguard|wg-v6)\.cali(co)?|tunl0|flannel[.-].*|cni0|kube-ipvs0"
     r"|nodelocaldns|lxc_health|cilium_.*|kube-bridge|kube-dummy-if|tun-[0-9a-z]+|ovn0|genev_sys_\d+"
@@ -45,7 +45,7 @@ _OWN = re.compile(
 
 
 class _Conflict(NamedTuple):
-    """What hosts have in a network of the cluster."""
+    """A host address or route that overlaps the pod or service network."""
 
     wanted: Wanted
     kind: str
@@ -57,10 +57,11 @@ def judge(
     settings: Mapping[str, Any] | None,
     others: Iterable[str] = (),
 ) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its host; networks maps each to its host.network, settings is that of kubespray_settings.
+    """Yield (host, finding) pairs.
 
-    others are addresses of hosts of the cluster of which nothing is known now. They are slow to read, and only
-    needed for a route into the pod subnet.
+    `networks` maps each host to its host.network. `settings` is "network" from kubespray_settings. `others` are the
+    addresses of cluster hosts that were not probed; they are slow to read, so they are read only if a route leads into
+    the pod subnet.
     """
     wanted = read(settings)
     probed, remaining = _addresses(networks), cache(lambda: frozenset(others))
@@ -79,14 +80,14 @@ def judge(
         told.update((host, problem["id"]) for host in hosts)
         yield from ((host, problem) for host in hosts)
     for host, network in networks.items():
-        # A problem says more than that not everything is known.
+        # Omit the Unknown if the check already found a problem on this host.
         for unknown in _unknown(network, wanted):
             if (host, unknown.id) not in told:
                 yield host, unknown
 
 
 def _items(network: Mapping[str, Any] | None, key: str) -> list[Mapping[str, Any]]:
-    """Interfaces or routes of a host that are not the cluster's own."""
+    """Return the host's "interfaces" or "routes", except those that the cluster created."""
     given = network.get(key) if isinstance(network, Mapping) else None
     name = "name" if key == "interfaces" else "dev"
     return [
@@ -147,7 +148,7 @@ def _conflicts(
     found += map(parse, _foreign_routes(network, wanted, is_node, calico))
     for other in dict.fromkeys(found):
         for each in wanted:
-            # The network of an address that is in it has been said.
+            # Skip a network if the host's address in it was already reported above.
             if other and other not in inside and overlaps(each.network, other):
                 yield _Conflict(
                     each, "larger" if holds(other, each.network) else "inside", str(other)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How the agent of each host is reached: by what its node_probe found and what the inventory says of it."""
+"""Build each host's Peer, including the command that starts its agent, from node_probe and the inventory."""
 
 from __future__ import annotations
 
@@ -27,10 +27,10 @@ _LONGEST_PATH = 4096
 
 
 class NoWayError(Exception):
-    """No agent can be started on a host; the text says why, after the host's name and a colon."""
+    """No agent can be started on a host. The message gives the reason and is shown after "HOST: "."""
 
 
-# From a host's name and a command for its shell to the command that runs it there; raises NoWayError.
+# Maps (host name, shell command) to the local command that runs it on that host. Raises NoWayError.
 Connect = Callable[[str, str], Sequence[bytes]]
 
 
@@ -42,15 +42,15 @@ def peer(
     ports: Sequence[Port],
     connect: Connect,
 ) -> Peer:
-    """A host that can be measured; addresses are its variables that hold one, and ipv4_stack. Raises NoWayError."""
+    """Return the Peer for a host. `addresses` holds its address variables and ipv4_stack. Raises NoWayError."""
     python = found(probe, "python", "path")
     if not isinstance(python, str) or not python.startswith("/") or len(python) > _LONGEST_PATH:
         raise NoWayError("node_probe found no Python on the host")
-    # Root is needed for nothing else than such a port.
+    # The agent needs root only to listen on privileged ports.
     sudo = found(probe, "sudo", "status") == "passwordless" and any(
         port.is_privileged for port in plan.offered(groups, ports)
     )
-    # Kubespray's own order, but for the last.
+    # Choose the address with Kubespray's precedence; only the ansible_host fallback is our addition.
     stack = addresses.get("ipv4_stack")
     version = "" if stack is None or boolean(stack, strict=False) else "6"
     default = found(probe, "host", "network", "sources", f"ipv{version or 4}")
@@ -67,7 +67,7 @@ def peer(
 
 
 def _drops(probe: object) -> Iterator[tuple[tuple[str, int], Place]]:
-    """What node_probe found of the host's firewall: what closes ports to all others, and what may to some."""
+    """Yield (port, rule location) for each port that the host's firewall blocks, or may block for some sources."""
     for kind in ("closed", "perhaps"):
         entries = found(probe, "host", "firewall", kind)
         for entry in entries if isinstance(entries, list) else ():
@@ -77,7 +77,7 @@ def _drops(probe: object) -> Iterator[tuple[tuple[str, int], Place]]:
 
 
 def memberships(groups: Mapping[str, Sequence[str]]) -> dict[str, frozenset[str]]:
-    """The groups of each host of an inventory."""
+    """Map each inventory host to its groups."""
     by_host: dict[str, set[str]] = {}
     for group, hosts in groups.items():
         for host in hosts:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The networks that a cluster takes for itself."""
+"""The pod and service networks of a cluster."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ Network = Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
 
 
 class Wanted(NamedTuple):
-    """A network of the cluster that no host may have."""
+    """A pod or service network, which no host network may overlap."""
 
     check: str
     what: str  # "pod" or "service"
@@ -29,7 +29,7 @@ class Wanted(NamedTuple):
 
 
 def read(settings: Mapping[str, Any] | None) -> list[Wanted]:
-    """Those of the key network of what kubespray_settings returned; none that is not known."""
+    """Return the valid pod and service networks from the "network" value of kubespray_settings."""
     given = settings if isinstance(settings, Mapping) else {}
     kinds = (
         ("pods", "pod_network_overlap", "pod", "kube_pods_subnet"),
@@ -45,7 +45,7 @@ def read(settings: Mapping[str, Any] | None) -> list[Wanted]:
 
 @lru_cache(maxsize=65536)
 def parse(text: str) -> Network | None:
-    """The network that a text with or without a prefix length names, None if none."""
+    """Parse an address or CIDR as a network. Return None if it is invalid."""
     try:
         return ipaddress.ip_network(text, strict=False)
     except ValueError:
@@ -53,12 +53,12 @@ def parse(text: str) -> Network | None:
 
 
 def overlaps(one: Network, other: Network) -> bool:
-    """Whether an address is in both; networks of two families never overlap."""
+    """Return whether the networks overlap. Networks of different IP versions never do."""
     return one.version == other.version and one.overlaps(other)
 
 
 def holds(larger: Network, smaller: Network) -> bool:
-    """Whether smaller lies in larger, and is not the same."""
+    """Return whether `smaller` is a proper subnet of `larger`."""
     return (
         larger.version == smaller.version
         and larger.prefixlen < smaller.prefixlen

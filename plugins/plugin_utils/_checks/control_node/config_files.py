@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which ansible.cfg is in effect, why, and which others are there and not read."""
+"""Determine which ansible.cfg is in effect, and which others exist but are ignored."""
 
 from __future__ import annotations
 
@@ -26,14 +26,14 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 
 NAME = "ansible.cfg"
 SYSTEM = Path("/etc/ansible") / NAME
-# Why a place is not read.
+# The reasons why Ansible does not read a candidate file.
 _MISSING, _UNREADABLE, _LATER = "missing", "unreadable", "later"
 _WORLD_WRITABLE = "world_writable"
 
 
 @dataclass(frozen=True)
 class Place:
-    """A place in which Ansible looks for its configuration; state is in_effect, or why it is not read."""
+    """A location where Ansible looks for ansible.cfg. `state` is "in_effect" or the reason why it is not read."""
 
     path: str
     source: str
@@ -43,7 +43,7 @@ class Place:
 def places(
     in_effect: str | None, environ: Mapping[str, str], cwd: Path, system: Path = SYSTEM
 ) -> list[Place]:
-    """All places, in Ansible's order; in_effect is the file that Ansible says it has read."""
+    """Return all candidate locations in Ansible's search order. `in_effect` is the file that Ansible loaded."""
     looked: list[tuple[str, Path]] = []
     named = environ.get("ANSIBLE_CONFIG")
     if named is not None:
@@ -56,7 +56,7 @@ def places(
     for source, path in looked:
         effective = in_effect is not None and _same(path, Path(in_effect))
         if effective and taken:
-            continue  # the same file by another way
+            continue  # another path to the same file
         taken = taken or effective
         state = "in_effect" if effective else _state(path, source) or _LATER
         found.append(Place(str(path), source, state))
@@ -64,8 +64,8 @@ def places(
 
 
 def _state(path: Path, source: str) -> str:
-    """Why Ansible does not take it, whatever the others are; empty where it would."""
-    # Not Path.exists, which raises where it may not look.
+    """Return why Ansible cannot use this file, regardless of precedence, or "" if it can."""
+    # Path.exists() would raise if permission is denied.
     if not os.path.exists(path):
         return _MISSING
     if source == "current directory" and path.parent.stat().st_mode & stat.S_IWOTH:
@@ -78,7 +78,7 @@ def _same(one: Path, other: Path) -> bool:
 
 
 def values(found: Iterable[Place]) -> dict[str, Any]:
-    """What the check returns of them: the file, why it is that one, and all places."""
+    """Return the result values: the file in effect, why it was chosen, and all candidate locations."""
     found = list(found)
     chosen = next((place for place in found if place.state == "in_effect"), None)
     if chosen is None:
@@ -101,9 +101,10 @@ def values(found: Iterable[Place]) -> dict[str, Any]:
 
 
 def check(found: Iterable[Place], neighbours: Mapping[str, Path]) -> list[Problem]:
-    """What of it the user should know.
+    """Return warnings about configuration files that Ansible ignores.
 
-    neighbours maps what a user would expect a configuration beside, such as "the inventory", to its folder.
+    `neighbours` maps a description, such as "the inventory", to a directory in which a user may expect an ansible.cfg
+    to be read.
     """
     found = list(found)
     chosen = next((place.path for place in found if place.state == "in_effect"), None)
@@ -128,12 +129,12 @@ def check(found: Iterable[Place], neighbours: Mapping[str, Path]) -> list[Proble
 
 
 def _unread(found: Iterable[Place], neighbours: Mapping[str, Path]) -> tuple[Path, str] | None:
-    """The one that a user most likely takes for the one in effect, and where it lies; None where that is in effect.
+    """Return (path, location) of the ignored ansible.cfg that the user most likely expects to be in effect.
 
-    Only the first of them: with one in effect whose place comes first, no other is expected to count.
+    Only the first candidate that exists is considered. Return None if it is in effect or already reported.
     """
     here = [Path(place.path) for place in found if place.source == "current directory"]
-    # Those of the home and the system are meant for other work when they come later.
+    # Files in the home and system directories are general defaults, so overriding them is expected.
     fallbacks = [
         Path(place.path)
         for place in found
@@ -154,7 +155,7 @@ def _unread(found: Iterable[Place], neighbours: Mapping[str, Path]) -> tuple[Pat
 
 def _world_writable(path: Path, instead: str) -> Problem:
     status = path.parent.stat()
-    # Which is everybody's on purpose, such as /tmp, or is not this user's to change.
+    # Do not suggest chmod for a directory that is shared on purpose (such as /tmp) or owned by another user.
     shared = status.st_mode & stat.S_ISVTX or os.geteuid() not in (0, status.st_uid)
     return warn(
         "config_world_writable",
@@ -173,7 +174,7 @@ def _not_read(path: Path, where: str, instead: str) -> Problem:
     if not os.access(path, os.R_OK):
         fix = "Make the file readable for this user, or remove it."
     elif path.parent.stat().st_mode & stat.S_IWOTH:
-        # From there it would not be read either.
+        # Running from that directory would not help, because it is world-writable.
         fix = Fix("To use this file, point ANSIBLE_CONFIG at it.", export)
     else:
         fix = Fix(

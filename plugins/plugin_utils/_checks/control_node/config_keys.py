@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The keys of an ansible.cfg, against those that this Ansible and its plugins know."""
+"""Check the keys in ansible.cfg against those that this Ansible and its plugins define."""
 
 from __future__ import annotations
 
@@ -21,15 +21,15 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 
 from .removed import REMOVED
 
-# Sections that a user names, of which Ansible makes the definitions while it runs.
+# Prefixes of user-named sections, whose definitions Ansible generates at run time.
 _DYNAMIC = ("galaxy_server.",)
-# How alike two names must be, from 0 to 1. Sections share long beginnings, such as callback_.
+# Minimum similarity (0 to 1) for a suggestion. It is higher for sections, which share prefixes such as callback_.
 _SIMILAR, _SIMILAR_SECTIONS = 0.75, 0.85
 
 
 @dataclass(frozen=True)
 class Setting:
-    """A key that the file sets; line counts from 1."""
+    """A key that is set in ansible.cfg. `line` is 1-based."""
 
     section: str
     key: str
@@ -43,7 +43,7 @@ class Setting:
 
 @dataclass(frozen=True)
 class Known:
-    """A key that Ansible knows, and by which environment variables and variables it can be set instead."""
+    """A key that Ansible defines, with the environment variables and Ansible variables for the same setting."""
 
     section: str
     key: str
@@ -57,9 +57,9 @@ class Known:
 
 
 def read(path: Path) -> list[Setting]:
-    """Every key of a file, read as Ansible reads it; it has been read once before, so it is well-formed."""
+    """Return every key in the file. Ansible has already parsed the file, so it is well-formed."""
     text = path.read_text(encoding="utf-8", errors="surrogateescape")
-    # What stands in [DEFAULT] is for Ansible no setting of [defaults]: here it is a section like any other.
+    # Treat [DEFAULT] as an ordinary section: Ansible does not take its keys as settings of [defaults].
     parser = configparser.ConfigParser(
         inline_comment_prefixes=(";",), interpolation=None, default_section=""
     )
@@ -73,7 +73,7 @@ def read(path: Path) -> list[Setting]:
 
 
 def _lines(text: str) -> dict[tuple[str, str], int]:
-    """On which line a section sets a key."""
+    """Map each (section, key) to its line number."""
     section, lines = "", {}
     for number, line in enumerate(text.splitlines(), 1):
         if header := re.match(r"\[(.+)\]", line):
@@ -84,7 +84,7 @@ def _lines(text: str) -> dict[tuple[str, str], int]:
 
 
 def known(definitions: Mapping[str, Mapping[str, Any]]) -> list[Known]:
-    """The keys in definitions of options, as Ansible's configuration manager holds them."""
+    """Extract the ini keys from the option definitions of Ansible's configuration manager."""
     found = []
     for option in definitions.values():
         for entry in option.get("ini") or ():
@@ -102,10 +102,10 @@ def known(definitions: Mapping[str, Mapping[str, Any]]) -> list[Known]:
 
 @dataclass(frozen=True)
 class Knowledge:
-    """What is known of keys: the first at once, the others only if a key is not among these.
+    """The sources of known keys. `at_once` is already loaded; the others are consulted only if it is not enough.
 
-    more returns the keys of all plugins that Ansible brings along. mentions tells whether some installed plugin names
-    a section and, if given, a key in it.
+    `more` returns the keys of all plugins that ship with Ansible. `mentions(section, key)` returns whether any
+    installed plugin documents the section and, unless it is None, the key.
     """
 
     at_once: list[Known]
@@ -114,13 +114,13 @@ class Knowledge:
 
 
 def check(path: Path, settings: Iterable[Setting], knowledge: Knowledge) -> list[Problem]:
-    """The keys that Ansible does not know, each with the right one, and those that it is going to know no more."""
+    """Return a problem for each unknown key (with a suggested correction) and each deprecated key."""
     settings = list(settings)
     entries = knowledge.at_once
-    # A key that is going from ansible-core's own may stay a plugin's.
+    # A key that ansible-core deprecates may still be valid for a plugin.
     if _unknown(settings, entries) or _deprecated(path, settings, entries):
         entries = [*entries, *knowledge.more()]
-    # What is going itself is no advice.
+    # Never suggest a deprecated key.
     staying = [entry for entry in entries if not entry.deprecated]
     lines = {(setting.section, setting.key): setting.line for setting in settings}
     problems = []
@@ -166,7 +166,7 @@ def _key(
 
 
 def _instead(setting: Setting, entries: list[Known], lines: Mapping[tuple[str, str], int]) -> str:
-    """What to write in the place of a key that is not known."""
+    """Return the fix for an unknown key, with the key that the user probably meant."""
     variables = {_place(e) for e in entries if setting.key in map(str.lower, e.variables)}
     if variables:
         why = f"; {setting.key} is the name of the host variable"
@@ -197,7 +197,7 @@ def _write(
     why: str = "",
     or_else: str = "",
 ) -> str:
-    """To write one of these keys; where the file has it already Ansible would end at the second one."""
+    """Advise using one of these keys, or removing the line if the file already sets one: Ansible rejects duplicates."""
     places = sorted(places)
     for section, key in places:
         if (section, key) in lines:
@@ -228,9 +228,10 @@ def _emptied(
     entries: list[Known],
     lines: Mapping[tuple[str, str], int],
 ) -> str:
-    """The section's right name, and where each key goes that cannot stay: away, if its place is taken or there is none.
+    """Return the fix for an unknown section: rename it, and move or remove the keys that do not belong there.
 
-    A section that the file has already is no name, since Ansible ends at the second one.
+    A key is removed if it has no valid location or is already set there. The section is not renamed to one that the
+    file already has, because Ansible rejects duplicate sections.
     """
     sections = sorted({entry.section for entry in entries})
     alike = next(
@@ -268,7 +269,7 @@ def _deprecated(path: Path, settings: Iterable[Setting], entries: Iterable[Known
         found = notices.get((setting.section, setting.key), [])
         if found and all(found) and (notice := found[0]):
             alternative = notice.get("alternatives") or notice.get("alternative")
-            # ansible-core names the release of itself, a collection one of its own.
+            # The removal version is that of ansible-core, or of the collection that defines the key.
             release = notice.get("version") or notice.get("removed_in")
             problems.append(
                 warn(

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The keys of an ansible.cfg that do not count, since an environment variable has them as well."""
+"""Find the keys in ansible.cfg that environment variables override."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 
 from .config_keys import Known, Setting
 
-# What a session sets on purpose over any file: where a venv's collections are, and how the output looks.
+# Variables that a shell commonly sets on purpose: a virtual environment's collection paths, and output styling.
 _FOR_ENVIRONMENT = frozenset(
     {
         "ANSIBLE_COLLECTIONS_PATH",
@@ -31,7 +31,7 @@ _FOR_ENVIRONMENT = frozenset(
 def overridden(
     settings: Iterable[Setting], entries: Iterable[Known], environ: Mapping[str, str]
 ) -> list[dict[str, str]]:
-    """The keys of the file that an environment variable overrides, with its name."""
+    """Return each overridden key with the name of the environment variable that overrides it."""
     by_name: dict[tuple[str, str], list[str]] = {}
     for entry in entries:
         by_name.setdefault((entry.section, entry.key), []).extend(entry.environment)
@@ -44,7 +44,7 @@ def overridden(
 
 
 def check_overridden(path: Path, overrides: Iterable[Mapping[str, str]]) -> list[Problem]:
-    """One problem for all keys of the file that do not count, except what a session sets on purpose."""
+    """Return one warning that lists all overridden keys, except those overridden by _FOR_ENVIRONMENT."""
     texts = [
         f"{override['variable']} overrides [{override['section']}] {override['key']}"
         for override in overrides

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The settings in force for this run, as Ansible has resolved them, with where each was set and where it could be."""
+"""Read this run's effective Ansible settings, each with its origin and its ansible.cfg key."""
 
 from __future__ import annotations
 
@@ -25,26 +25,26 @@ from .values import Value
 
 
 class InForce:
-    """file is the ansible.cfg in effect, if there is one, and settings are its keys."""
+    """The effective settings. `file` is the ansible.cfg in use, if any, and `settings` are the keys set in it."""
 
     def __init__(self, file: str | None, settings: Iterable[Setting]) -> None:
         self._file = file
         self._set = {(setting.section, setting.key) for setting in settings}
 
     def setting(self, name: str) -> Value:
-        """One of ansible-core's own."""
+        """Return an ansible-core setting by its configuration name."""
         value, origin = C.config.get_config_value_and_origin(name)
         definition = C.config.get_configuration_definitions()[name]
         return Value(value, str(origin), self._key(definition))
 
     def forks(self) -> Value:
-        """The number of workers."""
+        """Return the number of forks, taking --forks into account."""
         resolved = self.setting("DEFAULT_FORKS")
         given = context.CLIARGS.get("forks") or resolved.value
         return resolved if given == resolved.value else Value(given, "cli: forks", resolved.key)
 
     def ssh(self, connection: Any, variables: Mapping[str, Any]) -> Ssh | None:
-        """The options of the connection ssh of a host with these variables; None where it has another."""
+        """Return the ssh plugin's options for a host with these variables, or None for another connection plugin."""
         if connection.transport != "ssh":
             return None
         return Ssh(
@@ -52,13 +52,14 @@ class InForce:
         )
 
     def timeout(self, connection: Any, variables: Mapping[str, Any]) -> Value:
-        """The connection's own where that counts, else that of all connections.
+        """Return the effective connection timeout: the ssh plugin's own if it applies, or else the global one.
 
-        What all have comes to ssh as a keyword, which is stronger than what an ansible.cfg says of ssh alone.
+        The global timeout reaches the ssh plugin as a keyword, which overrides the ssh timeout in ansible.cfg.
         """
         if connection.transport == "ssh":
             own = self._option(connection, "timeout", variables)
-            # ansible-core 2.17 names the file, whose value it is not.
+            # Compare the values too: ansible-core 2.17 names the file as the origin even if the value is not from
+            # there.
             value, origin = connection.get_option_and_origin("timeout")
             counts = value == own.value and not str(origin).startswith("keyword")
             if counts or origins.of_variable(own.origin):
@@ -66,7 +67,7 @@ class InForce:
         return self.setting("DEFAULT_TIMEOUT")
 
     def cache_folder(self) -> Path | None:
-        """Where a fact cache that keeps files has its folder."""
+        """Return the directory of a file-based fact cache, or None if none is configured."""
         place = self.setting("CACHE_PLUGIN_CONNECTION")
         if not place.value:
             return None
@@ -76,14 +77,14 @@ class InForce:
     def _option(self, connection: Any, name: str, variables: Mapping[str, Any]) -> Value:
         value = connection.get_option(name)
         definition = C.config.get_configuration_definitions("connection", "ssh")[name]
-        # Asked of the variables: ansible-core 2.17 does not say of an option that one of them has it, and a variable
-        # may say the same as the file.
+        # Look at the variables directly: ansible-core 2.17 does not report a variable as an option's origin, and
+        # comparing values would miss a variable with the same value as the file.
         by = [each["name"] for each in definition.get("vars") or () if each["name"] in variables]
         origin = f"var: {by[-1]}" if by else str(connection.get_option_and_origin(name)[1])
         return Value(value, origin, self._key(definition))
 
     def _key(self, definition: Mapping[str, Any]) -> origins.Key:
-        """Of several keys for one setting the last one in the file counts; the first is where it is written else."""
+        """Return the setting's ansible.cfg key: the last of its aliases that the file sets, or else the first alias."""
         keys = [
             (str(each.get("section", "defaults")), str(each["key"]))
             for each in definition.get("ini") or ()

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The hosts of an inventory that a run would leave out without a word."""
+"""Detect inventory hosts that a run would silently ignore."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 from ..._inventory import groups as _groups
 from ..._text.words import some
 
-# As Kubespray's inventories had them until 2021.
+# The group names that Kubespray used until 2021, and their replacements.
 _OLD = {
     "kube-master": "kube_control_plane",
     "kube-node": "kube_node",
@@ -32,7 +32,10 @@ NO_CONTROL_PLANE = (
 
 
 def mistakes(groups: Mapping[str, Collection[str]], control_plane: bool = True) -> list[str]:
-    """What is wrong with the groups, one sentence each; without control_plane any host of a cluster will do."""
+    """Return an error message for each problem with the groups.
+
+    If `control_plane` is false, any cluster host is enough and kube_control_plane may be empty.
+    """
     found = list(_old_names(groups))
     enough = groups.get("kube_control_plane") if control_plane else _groups.hosts(groups)
     if not enough and not groups.get("kube-master"):
@@ -41,7 +44,7 @@ def mistakes(groups: Mapping[str, Collection[str]], control_plane: bool = True) 
 
 
 def _old_names(groups: Mapping[str, Collection[str]]) -> Iterator[str]:
-    """Groups with an old name, whose hosts are not all in the new one as well."""
+    """Yield an error for each group with an outdated name whose hosts are not all in the new group too."""
     made = {**groups, _groups.NODE_GROUPS[0]: _groups.hosts(groups, _groups.NODE_GROUPS)}
     for old, new in _OLD.items():
         lost = [host for host in groups.get(old, ()) if host not in made.get(new, ())]
@@ -53,7 +56,7 @@ def _old_names(groups: Mapping[str, Collection[str]]) -> Iterator[str]:
 
 
 def spare(groups: Mapping[str, Collection[str]]) -> Iterator[Problem]:
-    """Hosts that are in no group at all, so that nobody has said what they are for."""
+    """Warn about hosts that are in no group and therefore have no role."""
     inside = {
         host for name, hosts in groups.items() if name not in ("all", "ungrouped") for host in hosts
     }

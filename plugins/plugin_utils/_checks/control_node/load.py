@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How many workers, and how long they wait: against these hosts, their sshd, and this machine."""
+"""Check Ansible's forks and timeouts against the host count, the hosts' sshd limits and the control node."""
 
 from __future__ import annotations
 
@@ -28,10 +28,10 @@ from ..model import Finding, Skipped, Unknown
 from ..probed import found
 from .values import NOT_SSH, Machine, Value
 
-# A number of workers is only worth a word when it is off by so much.
+# Warn only if the number of forks is off by at least this factor.
 _FACTOR = 2
 
-# What check() evaluates.
+# The ids of the checks that check() evaluates.
 IDS = (
     "forks_low",
     "forks_high",
@@ -51,15 +51,15 @@ def check(
     delegates: Collection[str],
     timeout: Value,
 ) -> list[Finding]:
-    """probes maps each host to its node_probe.
+    """Return the findings about forks, memory, open files, sshd limits and the connection timeout.
 
-    persistent tells whether ssh keeps its connections open, None where there is no ssh.
-
-    delegates are the hosts on which Kubespray runs tasks for all others; timeout is the connection's, of one host.
+    `probes` maps each host to its node_probe result. `persistent` is true if SSH connections are reused, and None for
+    other connection plugins. `delegates` are the hosts to which Kubespray delegates tasks. `timeout` is the connection
+    timeout of one representative host.
     """
     if not probes:
         return []
-    # There is never more than one worker for a host.
+    # Ansible uses at most one worker per host.
     workers = min(int(forks.value), len(probes))
     serves = _serves(len(probes), machine)
     return [
@@ -82,20 +82,20 @@ def check(
 
 
 def _serves(hosts: int, machine: Machine) -> int:
-    """How many workers serve the hosts well, and are no more than there is memory and open files for now."""
+    """Return the recommended number of forks, capped by the available memory and the open file limit."""
     wanted = settings.forks(hosts, machine.cores, machine.memory_mb)
     bounds = (_by_memory(machine), _by_files(machine.open_files))
     return max(min([wanted, *(bound for bound in bounds if bound is not None)]), 1)
 
 
 def _by_memory(machine: Machine) -> int | None:
-    """How many workers the free memory is enough for; None where that is not known."""
+    """Return how many workers fit in the available memory, or None if that is unknown."""
     free = machine.available_mb
     return None if free is None else free // settings.MEMORY_PER_FORK_MB
 
 
 def _by_files(limit: int | None) -> int | None:
-    """How many workers may have their files open; None where there is no limit."""
+    """Return how many workers fit within the open file limit, or None if there is no limit."""
     return (
         None if limit is None else max(limit - settings.FILES_BESIDE, 0) // settings.FILES_PER_FORK
     )
@@ -106,7 +106,7 @@ def _is_low(workers: int, serves: int) -> bool:
 
 
 def check_task_timeout(limit: Value) -> Iterator[Finding]:
-    """limit is Ansible's task_timeout, in seconds; 0 is none."""
+    """Warn if `limit`, Ansible's task_timeout in seconds, is too short. 0 means no timeout."""
     seconds = int(limit.value or 0)
     if 0 < seconds < settings.LEAST_TASK_TIMEOUT_SECONDS:
         yield warn(
@@ -140,7 +140,7 @@ def _open_files(workers: int, machine: Machine) -> Iterator[Finding]:
         return
     fits = _by_files(limit)
     if machine.most_files is not None and machine.most_files < wanted:
-        # The shell cannot go beyond that.
+        # ulimit cannot exceed the hard limit.
         fix = f"Give this user a hard limit of {wanted} open files (nofile in /etc/security/limits.conf)"
     else:
         fix = Fix(
@@ -181,13 +181,13 @@ def _sshd(
     is_low: Callable[[int], bool],
     forks: Value,
 ) -> Iterator[Finding]:
-    """Whether the sshd of hosts to which all workers delegate tasks lets them in; probes are those of these hosts.
+    """Check that sshd on the delegation hosts accepts all workers at once.
 
-    is_low tells whether so many workers are few for the cluster's hosts.
+    `probes` holds the results of those hosts. `is_low(n)` returns whether n forks would trigger forks_low.
     """
 
     def fewer(number: int) -> str:
-        """The other way out, where it does not end at the next finding."""
+        """Return the alternative advice to lower forks, or "" if that would trigger forks_low."""
         if is_low(number):
             return ""
         change = Fix(forks.change_or_run_with("--forks", number)).text
@@ -229,7 +229,7 @@ def _startups(
     if short:
         least = min(short.values())
         if persistent:
-            # ssh shares a connection that is there; those that start before the first is there each make their own.
+            # ssh reuses an existing master connection, but processes that start before it exists each open their own.
             how = " may connect at once if no connection is open, as in a run with --limit"
             other = fewer(least)
         else:
@@ -249,7 +249,7 @@ def _startups(
 def _below(
     probes: Mapping[str, object], workers: int, *key: str
 ) -> tuple[dict[str, int], list[str]]:
-    """The hosts whose limit is below the number of workers, and those whose limit is not known."""
+    """Return the hosts whose sshd limit is below `workers` (with that limit), and the hosts whose limit is unknown."""
     limits = {host: found(probe, "sshd", *key) for host, probe in probes.items()}
     known = {host: limit for host, limit in limits.items() if isinstance(limit, int)}
     return (
@@ -267,7 +267,7 @@ def _timeout(probes: Mapping[str, object], timeout: Value) -> Iterator[Finding]:
     unknown = [host for host, probe in probes.items() if not found(probe, "latency", "timeouts")]
     for host, probe in probes.items():
         seconds = found(probe, "latency", "timeouts", "connection")
-        # 0 is no limit.
+        # 0 means no timeout.
         if isinstance(seconds, (int, float)) and 0 < seconds < settings.LEAST_TIMEOUT_SECONDS:
             origin = found(probe, "latency", "timeouts", "origin")
             short[host] = (seconds, str(origin))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""localhost among the hosts of an inventory, which Kubespray does not notice."""
+"""Detect localhost in the inventory, which Kubespray does not check for."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from ..._inventory import groups as _groups
 
 
 def problem(groups: Mapping[str, Collection[str]]) -> Problem | None:
-    """What is wrong with groups of an inventory that name localhost; None where they do not.
+    """Return a problem if the inventory lists localhost, else None.
 
-    The localhost that Ansible makes up by itself is in no group.
+    Ansible's implicit localhost is in no group, so it is not reported.
     """
     if "localhost" not in groups.get("all", ()):
         return None

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which keys of an ansible.cfg this Ansible and its plugins know, asked of Ansible itself."""
+"""Query Ansible for the ansible.cfg keys that ansible-core and its plugins define."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ from .config_keys import Knowledge, Known, known
 
 
 def knowledge() -> Knowledge:
-    """What is known in this process; see Knowledge."""
+    """Return the key sources of the running Ansible process."""
     return Knowledge(_at_once(), _all_of_core, _mentions)
 
 
 def _at_once() -> list[Known]:
-    """ansible-core's own keys, and those of the plugins that this run has loaded already."""
+    """Return the keys of ansible-core and of the plugins that are already loaded."""
     entries = known(C.config.get_configuration_definitions())
     for kind in C.CONFIGURABLE_PLUGINS:
         for definitions in C.config.get_configuration_definitions(plugin_type=kind).values():
@@ -36,7 +36,7 @@ def _at_once() -> list[Known]:
 
 
 def _all_of_core() -> list[Known]:
-    """Those of every plugin that ansible-core brings along or that lies in a configured path."""
+    """Return the keys of every plugin that ships with ansible-core or is in a configured plugin path."""
     entries = []
     for kind in C.CONFIGURABLE_PLUGINS:
         plugins = getattr(loader, f"{kind}_loader")
@@ -46,9 +46,10 @@ def _all_of_core() -> list[Known]:
 
 
 def _mentions(section: str, key: str | None) -> bool:
-    """Whether a plugin of an installed collection documents this section and key.
+    """Return whether a plugin of an installed collection documents this section and key.
 
-    Only read, not loaded: a hundred collections may be installed, and a key of theirs may stand in any fragment.
+    The files are scanned as text, not loaded: there may be a hundred collections, and a key can be in any documentation
+    fragment.
     """
     return any(
         section in keys and (key is None or key in keys[section]) for keys in _collections_keys()
@@ -57,7 +58,7 @@ def _mentions(section: str, key: str | None) -> bool:
 
 @functools.cache
 def _collections_keys() -> list[dict[str, set[str]]]:
-    """For each plugin file of the installed collections that has keys: its sections, each with all of its keys."""
+    """Return {section: keys} for each plugin file of the installed collections that documents ini keys."""
     found = []
     for path in _plugin_files():
         text = path.read_text(encoding="utf-8", errors="replace")

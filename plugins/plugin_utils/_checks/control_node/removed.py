@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Keys of ansible.cfg that older releases of ansible-core knew, and what has taken their place.
+"""The ansible.cfg keys that ansible-core has removed, and their replacements.
 
-Only for the text of a finding: whether a key is known at all is asked of the Ansible in use.
+This table only improves messages. The running Ansible determines whether a key is valid.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ _BECOME = "privilege_escalation"
 _FACTS = "Remove the line. In your own plays, set {} for ansible.builtin.setup in module_defaults."
 _GONE = "Remove the line; this setting has no replacement."
 
-# Section to key to the section and the key that took its place, or to the fix where there is none.
+# {section: {key: replacement}}. The replacement is a (section, key) pair or, if there is none, the text of a fix.
 REMOVED: dict[str, dict[str, tuple[str, str] | str]] = {
     "defaults": {
         "ask_sudo_pass": (_BECOME, "become_ask_pass"),

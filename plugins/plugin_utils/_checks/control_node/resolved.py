@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Ansible's settings as it has resolved them for this run, with where each was set."""
+"""Run all control node checks against the settings that Ansible resolved for this run."""
 
 from __future__ import annotations
 
@@ -38,15 +38,15 @@ from .values import Value, this_machine
 def check(
     connection: Any, variables: Mapping[str, Any], probes: Mapping[str, object]
 ) -> tuple[dict[str, Any], Judged]:
-    """Everything about this controller and this run: values for who registers them, and what the checks said.
+    """Return facts about the control node and this run (for the task result), and the check results.
 
-    connection and variables are those of one host, which stands for all; probes maps each host to its node_probe.
+    `connection` and `variables` belong to one representative host. `probes` maps each host to its node_probe result.
     """
     try:
         return _evaluate(connection, variables, probes)
     except AnsibleError:
         raise  # an error in the user's variables or configuration, which Ansible explains
-    except Exception as exc:  # in reading the settings that all checks share
+    except Exception as exc:  # a bug while reading the settings that all checks share
         return {}, Judged().add(OF_CONTROLLER, crashed(OF_CONTROLLER, describe(exc)))
 
 
@@ -128,7 +128,7 @@ def _evaluate(
 
 
 def _delegates(groups: Mapping[str, Any]) -> set[str]:
-    """The hosts on which Kubespray runs tasks for all others: the first of the control plane, and of etcd."""
+    """Return the hosts to which Kubespray delegates tasks: the first control plane host and the first etcd host."""
     return {host for name in ("kube_control_plane", "etcd") for host in groups.get(name, [])[:1]}
 
 
@@ -183,11 +183,11 @@ def _targets(hostvars: Mapping[str, Any], hosts: Mapping[str, object]) -> list[s
 
 
 def _missing_callback(name: str) -> str | None:
-    """The full name under which Ansible has looked in vain for a callback plugin; None if it is there."""
+    """Return the full name of the callback plugin if Ansible cannot find it, or None if it exists."""
     try:
         found = callback_loader.find_plugin_with_context(name)
     except AnsibleError:
-        return name  # one that its collection has removed
+        return name  # the plugin was removed from its collection
     if found.resolved:
         return None
     return str(found.redirect_list[-1]) if found.redirect_list else name

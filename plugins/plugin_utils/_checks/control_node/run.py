@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""This run: its hosts, its plugins, and what it was given on the command line."""
+"""Check this run's hosts, plugins and command-line options."""
 
 from __future__ import annotations
 
@@ -36,7 +36,10 @@ _NO_CACHE = "memory"
 def check_callbacks(
     names: Value, missing: Callable[[str], str | None], python: str
 ) -> Iterator[Finding]:
-    """missing returns the full name of a callback plugin that is not there, None if it is; python runs Ansible."""
+    """Warn about enabled callback plugins that are not installed.
+
+    `missing(name)` returns the plugin's full name if it is missing, else None. `python` is Ansible's interpreter.
+    """
     for name in names.value or ():
         full_name = missing(name)
         if full_name is not None:
@@ -70,7 +73,7 @@ def _callback_cure(full_name: str, names: Value, python: str) -> str:
 
 
 def check_injected_facts(inject: Value) -> Iterator[Finding]:
-    """Kubespray reads facts as top-level variables."""
+    """Block if inject_facts_as_vars is false, because Kubespray reads facts as top-level variables."""
     if not inject.value:
         yield block(
             "facts_not_injected",
@@ -83,9 +86,10 @@ def check_injected_facts(inject: Value) -> Iterator[Finding]:
 def check_fact_cache(
     plugin: Value, place: Value, folder: Path | None, limit: str | None, left_out: Collection[str]
 ) -> Iterator[Finding]:
-    """plugin is the fact cache in force, place what tells it where to keep them, folder that as a path.
+    """Check that a run with --limit has a fact cache, and that the cache is not world-writable.
 
-    limit is what --limit says, left_out are the cluster's hosts that are not in this play.
+    `plugin` is the fact cache setting, `place` its location setting, and `folder` that location as a path. `limit` is
+    the value of --limit, and `left_out` are the cluster hosts that are not in this play.
     """
     name = str(plugin.value).rpartition(".")[2]
     if name == _NO_CACHE and limit and left_out:
@@ -117,7 +121,7 @@ def check_fact_cache(
 def check_hosts(
     groups: Mapping[str, Collection[str]], probes: Mapping[str, object]
 ) -> Iterator[Finding]:
-    """localhost among the hosts, and sudo that wants a password which nobody gave."""
+    """Check for localhost in the inventory, for ungrouped hosts, and for a missing sudo password."""
     yield from isolated("localhost_in_inventory", lambda: filter(None, [localhost.problem(groups)]))
     yield from isolated("host_in_no_group", inventory.spare, groups)
     yield from isolated("become_password_not_given", _become_password, probes)
@@ -144,7 +148,7 @@ def _become_password(probes: Mapping[str, object]) -> Iterator[Finding]:
 
 
 def folders(inventories: Iterable[str], playbooks: Iterable[str]) -> dict[str, Path]:
-    """The folders beside which a user expects a configuration to count, by what is in them."""
+    """Return the inventory and playbook directories, by description. Users may expect an ansible.cfg there to apply."""
     found_in: dict[str, Path] = {}
     for what, sources in (("the inventory", inventories), ("the playbook", playbooks)):
         for source in sources:

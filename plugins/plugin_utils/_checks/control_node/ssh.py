@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How Ansible calls ssh."""
+"""Check the options that Ansible passes to ssh."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ from .values import NOT_SSH, Value, ssh_options
 
 _CHECKING, _KNOWN_HOSTS = "stricthostkeychecking", "userknownhostsfile"
 _HASH_LENGTH = 40
-# What Ansible hashes host, port, user and more to for a socket's name.
+# Stands in for Ansible's default control path, whose file name is a 10-character hash of host, port, user and more.
 _OWN_NAME = "%(directory)s/" + "x" * 10
 
 
 @dataclass(frozen=True)
 class Ssh:
-    """Ansible's options of its connection ssh, as resolved for one host."""
+    """The options of Ansible's ssh connection plugin, resolved for one host."""
 
     ssh_args: Value
     ssh_common_args: Value
@@ -43,16 +43,16 @@ class Ssh:
 
     @property
     def arguments(self) -> tuple[Value, Value, Value]:
-        """The three settings with arguments of ssh, in the order in which ssh sees them."""
+        """The three settings that hold ssh arguments, in command-line order."""
         return self.ssh_args, self.ssh_common_args, self.ssh_extra_args
 
     @property
     def options(self) -> dict[str, str]:
-        """What they set with -o; ssh takes the first of several."""
+        """The options set with -o. For a repeated option the first value wins, as in ssh."""
         return ssh_options(" ".join(str(given.value or "") for given in self.arguments))
 
     def having(self, option: str) -> list[Value]:
-        """Those that set an option with -o."""
+        """Return the settings that set `option` with -o."""
         return [given for given in self.arguments if option in ssh_options(str(given.value or ""))]
 
     @property
@@ -65,7 +65,7 @@ class Ssh:
 
 @dataclass(frozen=True)
 class Target:
-    """A host as ssh sees it."""
+    """A host's SSH address, user and port."""
 
     name: str
     address: str
@@ -76,10 +76,10 @@ class Target:
 def check(
     ssh: Ssh | None, targets: Callable[[], list[Target]], role_default: Callable[[str], bool]
 ) -> list[Finding]:
-    """targets is called where a socket's name depends on the host.
+    """Return the findings about the SSH settings. `ssh` is None if the host uses another connection plugin.
 
-    role_default tells whether the installed Kubespray has a variable among its roles' defaults. ssh is None where
-    the host has another connection.
+    `targets` is called only if the control path depends on the host. `role_default(name)` returns whether the installed
+    Kubespray defines that variable in its role defaults.
     """
     if ssh is None:
         return [Skipped(check.id, NOT_SSH) for check in OF_SSH]
@@ -116,7 +116,7 @@ def _control_path(ssh: Ssh, targets: Callable[[], list[Target]]) -> Iterator[Fin
                 "directory": ssh.control_path_dir.value
             }
         except (KeyError, TypeError, ValueError):
-            # Ansible itself says so, before the first connection.
+            # Ansible reports this error itself, before the first connection.
             yield Unknown("control_path_long", f"The control path ({origin.said}) is invalid.")
             return
     template = os.path.expanduser(template)
@@ -132,7 +132,7 @@ def _control_path(ssh: Ssh, targets: Callable[[], list[Target]]) -> Iterator[Fin
 
 
 def _shorter(ssh: Ssh) -> str:
-    """How the control path becomes short: all that makes another one out of the way, and a short folder."""
+    """Return the fix for a long control path: remove any custom path and, if needed, use a shorter directory."""
     longest = settings.LONGEST_CONTROL_PATH - len(_OWN_NAME % {"directory": ""})
     folder = ssh.control_path_dir
     out = [f"ControlPath in {each.place}" for each in ssh.having("controlpath")]
@@ -152,7 +152,7 @@ def _shorter(ssh: Ssh) -> str:
 
 
 def _expanded(template: str, host: Target) -> str:
-    """What ssh makes of its tokens; man ssh_config, TOKENS."""
+    """Expand the % tokens in a control path as ssh does (see TOKENS in man ssh_config)."""
     local = socket.gethostname()
     tokens = {
         "%%": "%",
@@ -193,7 +193,7 @@ def _common_args(ssh: Ssh, role_default: Callable[[str], bool]) -> Iterator[Find
 
 
 def _keys(ssh: Ssh) -> Iterator[Finding]:
-    # All that is in the way, since with one of two gone the other would count.
+    # List every setting that disables checking: if the user removed only the first, the next would take effect.
     off = [
         f"StrictHostKeyChecking={checking} in {given.place}"
         for given in ssh.having(_CHECKING)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the checks of Ansible's settings are given, as Ansible itself has resolved it."""
+"""The inputs of the checks of Ansible's settings."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ from typing import Any
 from ..._ansible import machine
 from ..._text import origins
 
-# Why a check of ssh does not apply.
+# The reason for skipping the SSH checks.
 NOT_SSH = "The connection plugin is not ssh."
 
 
 @dataclass(frozen=True)
 class Value:
-    """A setting in force, where it was set, in the words of `ansible-config dump`, and its key in an ansible.cfg."""
+    """An effective setting: its value, its origin as `ansible-config dump` shows it, and its ansible.cfg key."""
 
     value: Any
     origin: str
@@ -30,28 +30,29 @@ class Value:
 
     @property
     def said(self) -> str:
-        """Where it was set, for a person."""
+        """The origin, worded for a message."""
         return origins.said(self.origin)
 
     @property
     def place(self) -> str:
-        """What has it, or could have it, to be named in a sentence."""
+        """The variable, option or ansible.cfg key that sets (or could set) the value, worded for a message."""
         return origins.place(self.origin, self.key)
 
     def change(self, text: object) -> str:
-        """How it gets another value where it has this one from, as a sentence without the dot at its end."""
+        """Return advice to change the value to `text` where it is currently set, without a final period."""
         return origins.change(self.origin, self.key, str(text))
 
     def change_or_run_with(self, option: str, text: object) -> str:
-        """The same, and the option of the command line that does it for one run, where that would count."""
+        """Like change(), but also offer the command-line `option` if that would take effect."""
         return origins.change_or_run_with(self.origin, self.key, option, str(text))
 
 
 @dataclass(frozen=True)
 class Machine:
-    """This machine: its cores, all of its memory and what is free of it in MiB, and its limits of open files.
+    """The control node's CPU cores, total and available memory in MiB, and open file limits.
 
-    The last three are None where they are not known, or there is no limit. A shell may raise open_files to most_files.
+    `open_files` is the soft limit and `most_files` the hard limit. The last three fields are None if unknown or
+    unlimited.
     """
 
     cores: int
@@ -62,14 +63,14 @@ class Machine:
 
 
 def this_machine() -> Machine:
-    """Measure it."""
+    """Return the resources of the control node."""
     return Machine(
         machine.cores(), machine.memory_mb(), machine.available_mb(), *machine.open_files()
     )
 
 
 def ssh_options(arguments: str) -> dict[str, str]:
-    """The options that arguments of ssh set with -o, by name in lower case; of several the first counts for ssh."""
+    """Parse the -o options in ssh arguments, keyed by lowercase name. As in ssh, the first value wins."""
     try:
         words = shlex.split(arguments)
     except ValueError:

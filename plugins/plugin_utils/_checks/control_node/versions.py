@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""This ansible-core, Python, libraries and collections, against what the installed Kubespray asks for."""
+"""Check the versions of ansible-core, Python, libraries and collections against Kubespray's requirements."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from ..._kubespray import needs as _needs
 from ..isolation import isolated
 from ..model import Finding, Skipped, Unknown
 
-# What cannot be judged without a Kubespray whose files can be read.
+# The checks that need a readable Kubespray installation.
 _AGAINST_KUBESPRAY = (
     "ansible_core_version",
     "library_missing",
@@ -41,7 +41,7 @@ _CLASSIFIER = "Programming Language :: Python :: 3."
 
 
 def check(path: Path | None, core_version: str) -> tuple[dict[str, Any], list[Finding]]:
-    """The versions in use, and what does not match; path is that of the installed Kubespray."""
+    """Return the versions in use, and findings for mismatches. `path` is the Kubespray directory, if installed."""
     values: dict[str, Any] = {
         "ansible_core": core_version,
         "python": {"path": sys.executable, "version": platform.python_version()},
@@ -60,7 +60,7 @@ def check(path: Path | None, core_version: str) -> tuple[dict[str, Any], list[Fi
 
 
 def _kubespray(path: Path | None, core_version: str, values: dict[str, Any]) -> list[Finding]:
-    """Also sets values["kubespray"]."""
+    """Check Kubespray's requirements, and store its details in values["kubespray"]."""
     findings: list[Finding] = []
     if path is None:
         script = collection.own_installation()
@@ -99,7 +99,7 @@ def _kubespray(path: Path | None, core_version: str, values: dict[str, Any]) -> 
 
 
 def supported_pythons() -> list[str]:
-    """The Pythons that the ansible-core in use names as its own; none where it is no installed package."""
+    """Return the Python versions in ansible-core's package metadata, or [] if it is not installed as a package."""
     try:
         names = importlib.metadata.metadata("ansible-core").get_all("Classifier") or []
     except importlib.metadata.PackageNotFoundError:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a preflight says of the etcd members."""
+"""Preflight checks of the number and placement of the etcd members."""
 
 from __future__ import annotations
 
@@ -31,10 +31,11 @@ def check(
     pin: str | None = None,
     by_list: bool = False,
 ) -> list[Finding]:
-    """The findings; by_list tells whether ip_list makes the inventory.
+    """Return the findings about the etcd members.
 
-    cure says how to get the best placement; wrong is why k8n_waivers explains nothing, where it tries to; pin is what
-    would keep the members in the inventory, where nothing does yet.
+    `cure` is the advice that achieves the `best` placement. `explained` is true if an even member count is waived, and
+    `wrong` has the errors in k8n_waivers. `pin` has the inventory lines that would pin the members, or None if none are
+    needed. `by_list` is true if the inventory uses the ip_list plugin.
     """
     return [
         *isolated(EVEN_ETCD, _even, quorum, best, cure, explained, wrong, by_list),
@@ -92,7 +93,7 @@ def _not_pinned(pin: str | None) -> Iterator[Finding]:
 
 
 def placed(option: str, members: Sequence[str], group: str | None) -> str:
-    """How the inventory gets these members: by an option of ip_list, or as the hosts of a group where that is given."""
+    """Return advice to select these members: with an ip_list option or, if `group` is given, in that group."""
     if group is None:
         return f"Set `{line(option, members)}` in the inventory"
     hosts = f"{', '.join(members[:-1])} and {members[-1]}" if len(members) > 1 else members[0]
@@ -100,7 +101,7 @@ def placed(option: str, members: Sequence[str], group: str | None) -> str:
 
 
 def _other_zones(quorum: Quorum, by_list: bool) -> str:
-    """The other way, where it is one: of members that may lose none, no zone may be lost, whatever it is called."""
+    """Return the alternative advice to redefine the zones, or "" if etcd cannot lose any member anyway."""
     if not quorum.losses:
         return ""
     return (
@@ -110,7 +111,7 @@ def _other_zones(quorum: Quorum, by_list: bool) -> str:
 
 
 def _change(best: Quorum | None) -> str:
-    """The warning that goes with each line to paste."""
+    """Return the warning that accompanies any suggested change of members."""
     return (
         f"In a running cluster, change one member at a time, as Kubespray's {_NODES_DOCUMENT} describes."
         if best
@@ -119,7 +120,7 @@ def _change(best: Quorum | None) -> str:
 
 
 def summary(quorum: Quorum, explained_by: Waiver | None) -> str:
-    """What is worth knowing in a run where nothing is wrong, in one line or two."""
+    """Return a one- or two-line summary of etcd's fault tolerance."""
     count = len(quorum.members)
     text = (
         f"etcd: {count} {'member' if count == 1 else 'members'}, majority {quorum.majority}, survives "

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Beside the problems of the connection, sudo and the names: which of their checks passed, and which were not made."""
+"""Complete the results of the SSH, sudo and hostname checks: determine which passed and which did not run."""
 
 from __future__ import annotations
 
@@ -29,17 +29,17 @@ _LOGIN_CHECKS = ("ssh_slow_connect", "ssh_timeout_short")
 
 
 def renames(value: object) -> bool:
-    """Whether Kubespray gives a host its name in the inventory, by its variable of that name."""
+    """Return whether Kubespray sets the hostname to the inventory name. `value` is override_system_hostname."""
     return bool(boolean(value, strict=False))
 
 
 def judge(
     values: Mapping[str, Any], problems: Sequence[Problem], renamed: bool = True, sudo: bool = True
 ) -> Judged:
-    """What is known of a host's login and names.
+    """Return the results of a host's SSH, sudo and hostname checks.
 
-    values: latency, sudo and hostname as node_probe returns them, None where not known; problems: what was found;
-    renamed: whether Kubespray gives the host its name in the inventory; sudo: whether that is the become method.
+    `values` has latency, sudo and hostname from node_probe, each None if unknown. `problems` are those already found.
+    `renamed` is true if Kubespray sets the hostname to the inventory name. `sudo` is true if the become method is sudo.
     """
     findings = _findings(values, problems)
     if not renamed:
@@ -51,7 +51,7 @@ def judge(
 
 
 def become_failed(method: str, error: str) -> Problem:
-    """For a become method other than sudo."""
+    """Return the problem for a failed become method other than sudo."""
     return block(
         "become_failed",
         f"Cannot become root with {method}, which Kubespray needs: {error.rstrip('.')}.",
@@ -61,7 +61,7 @@ def become_failed(method: str, error: str) -> Problem:
 
 
 def become_user_wrong(user: object, origin: str) -> list[Problem]:
-    """The checks of sudo ask for root, but Kubespray's tasks run as the become user."""
+    """Block if the become user is not root. The sudo checks test root, but Kubespray runs as the become user."""
     if str(user or "root") in ("root", "0", "#0"):
         return []
     message = f"The become user is {printable(user)}, but Kubespray needs root."
@@ -88,7 +88,7 @@ def _findings(values: Mapping[str, Any], problems: Sequence[Problem]) -> Iterato
         if check.id in found:
             continue
         if check.id in _ESSENTIAL:
-            # Whoever got as far as Python got in.
+            # The "unreachable" check passed: if another essential check failed, the SSH login succeeded.
             if lost and check.id != "unreachable":
                 yield Unknown(check.id, NOT_RUN)
         elif finding := _NOT_MADE[check.stage](check.id, values):
@@ -128,7 +128,7 @@ def _hostname(check: str, values: Mapping[str, Any]) -> Finding | None:
     return None
 
 
-# Why a check of this stage was not made, None where it was.
+# For each stage, a function that returns why a check did not run, or None if it ran.
 _NOT_MADE: dict[Stage, Callable[[str, Mapping[str, Any]], Finding | None]] = {
     Stage.REACH: _latency,
     Stage.SUDO: _sudo,

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What came from a host, taken in such a way that a broken or hostile one does no harm."""
+"""Sanitize the data that a host returns, because the host may be broken or hostile."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _MOST_BYTES = 2**18
 
 
 class Answer(NamedTuple):
-    """As collect.Answer of module_utils/_host: found has a dictionary or None for each subject."""
+    """Mirrors collect.Answer in module_utils/_host. `found` maps each subject to a dictionary or None."""
 
     root: bool
     container: str | None
@@ -28,7 +28,7 @@ class Answer(NamedTuple):
 
 
 def take(given: object, subjects: Collection[str]) -> Answer | None:
-    """What a module returned as its answer, without what nobody asked for; None where it is none at all."""
+    """Validate a module's response and drop the subjects that were not requested. Return None if it is malformed."""
     if not isinstance(given, Mapping):
         return None
     found, failed = given.get("found"), given.get("failed")

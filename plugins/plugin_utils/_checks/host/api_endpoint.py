@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the host reaches the load balancer of the API servers, and whether kube-vip's address is free."""
+"""Check that the host can reach the API load balancer, and that kube-vip's address is unused."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def _not_tested(host: Host) -> Finding | None:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """The findings for what module_utils/_host/api_endpoint.py collected."""
+    """Evaluate the data from module_utils/_host/api_endpoint.py."""
     if reason := _not_tested(host):
         yield reason
         return
@@ -74,7 +74,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             "it.",
         )
     elif state == "absent":
-        # between_hosts/first_install.py blocks unless a host of the cluster will bring the address up.
+        # Only warn here. between_hosts/first_install.py blocks unless a cluster host will bring the address up.
         yield warn(
             _ID,
             f"{balancer} is unreachable: {error}. Ignore this only if the address is assigned after an API "

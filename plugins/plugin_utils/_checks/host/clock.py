@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Is the host's clock kept?"""
+"""Check that the host's clock is synchronized."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ CHECKS = (
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """found is what module_utils/_host/clock.py collected."""
+    """Evaluate the data from module_utils/_host/clock.py."""
     synchronised, services = found["synchronised"], found["services"]
     if synchronised:
         return

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Will cloud-init undo the changes of prepare at the next boot?"""
+"""Check that cloud-init will not undo prepare's changes at the next boot."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _PRESERVE = "echo 'preserve_hostname: true' > /etc/cloud/cloud.cfg.d/zz-preserve
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """found is what module_utils/_host/cloud_init.py collected."""
+    """Evaluate the data from module_utils/_host/cloud_init.py."""
     if not found["enabled"]:
         return
     if found["unreadable"]:
@@ -48,9 +48,10 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 
 
 def _hostname(settings: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """preserve_hostname: false alone is harmless, because update_hostname keeps a name that someone else changed.
+    """Warn if cloud-init is configured with a hostname that differs from the inventory name.
 
-    A configured name is applied again if it differs from the metadata, or if the instance ID changes.
+    cloud-init reapplies a configured name if it differs from the metadata, or if the instance ID changes.
+    preserve_hostname: false alone is harmless, because update_hostname keeps a name that was changed by other means.
     """
     name = settings.get("hostname") or settings.get("fqdn")
     preserve = settings.get("preserve_hostname", {})

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""DNS as the kubelet, CoreDNS and nodelocaldns will have it on this host after Kubespray has run."""
+"""Check the DNS configuration that the kubelet, CoreDNS and nodelocaldns will have after Kubespray has run."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ CHECKS = (
 )
 USES = ("system",)
 _ETC, _RESOLVED = "/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"
-# The kubelet passes no more to a pod.
+# The kubelet passes at most this many name servers to a pod.
 _MAX_SERVERS = 3
 _SET_UPSTREAM = "Set upstream_dns_servers to a list of DNS servers that pods can reach."
 
@@ -59,7 +59,7 @@ def wants(host: Host) -> dict[str, Any]:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """The findings for what module_utils/_host/cluster_dns.py collected."""
+    """Evaluate the data from module_utils/_host/cluster_dns.py."""
     if not (host.is_control_plane or host.is_node):
         yield from (Skipped(check.id, refusals.NEITHER) for check in CHECKS)
     elif not host.settings.get("dns"):
@@ -70,7 +70,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 
 
 def _path(system: Mapping[str, Any] | None, host: Host) -> tuple[str | None, bool]:
-    """The kubelet's resolvConf, and whether Kubespray sets it for this operating system."""
+    """Return the kubelet's resolvConf path, and whether it comes from Kubespray's OS-specific variables."""
     dns = host.settings["dns"]
     if dns["resolv_conf"] is not None:
         return dns["resolv_conf"], False
@@ -153,11 +153,11 @@ def _forwarding(
         and (dns["disables_stub"] or flatcar)
         and "127.0.0.53" in servers
     ):
-        # Without its stub listener, systemd-resolved lists the real servers there.
+        # Without its stub listener, systemd-resolved lists the real servers in /etc/resolv.conf.
         servers = files[_RESOLVED] or []
     outside = [each for each in servers[:_MAX_SERVERS] if each not in _own(host)]
     local = [each for each in outside if _is_loopback(each)]
-    # On an installed node, CoreDNS may have another configuration, which verify tests.
+    # Block only before installation: on an installed node CoreDNS may be configured differently, which verify tests.
     certain = local == outside and refusals.runs(found["kubeadm"], host)
     if local or not outside:
         message = (
@@ -167,7 +167,7 @@ def _forwarding(
             else f"{path} gives CoreDNS no upstream server outside the cluster, so CoreDNS fails to start."
         )
         yield problem_of(_FORWARDING, "block" if certain else "warn", message, _SET_UPSTREAM)
-    # Kubespray's last play has added it, after the first pods had read the file.
+    # Kubespray's last play adds the cluster's DNS address to the file, after the first pods have read it.
     elif own := [each for each in servers[:_MAX_SERVERS] if each in _own(host)]:
         yield warn(
             _FORWARDING,
@@ -186,7 +186,7 @@ def _is_loopback(text: str) -> bool:
 
 
 def _servers(host: Host) -> dict[str, str]:
-    """The servers on port 53 that must work before the cluster does, each with where it is set."""
+    """Map each DNS server (port 53) that must work before the cluster does to the setting that lists it."""
     dns = host.settings["dns"]
     sources = {
         "an external zone": dns["zone_servers"],

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How Ansible calls an operating system, which is how Kubespray lists those that it knows, and their releases."""
+"""Map os-release IDs to the Ansible distribution names that Kubespray lists, and check the OS release."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from ..model import Finding, Host, Skipped, Unknown
 from ..reasons import NO_SETTINGS
 
 _RELEASE = "os_release_unlisted"
-# From ID in /etc/os-release to what the fact ansible_distribution may be, see ansible-core's
+# Maps ID in /etc/os-release to the possible values of ansible_distribution. See ansible-core's
 # module_utils/facts/system/distribution.py.
 _NAMES = {
     "almalinux": ("AlmaLinux",),
@@ -45,7 +45,7 @@ _NAMES = {
     "raspbian": ("Debian",),
     "rhel": ("RedHat",),
     "rocky": ("Rocky",),
-    # Not Suse, which Kubespray's list has and no ansible-core says.
+    # Kubespray's list also has "Suse", but no ansible-core version reports that name.
     "sle_hpc": ("SLE_HPC",),
     "sles": ("SLES",),
     "ubuntu": ("Ubuntu",),
@@ -55,12 +55,12 @@ _NAMES = {
 
 
 def ansible_names(os_id: str) -> tuple[str, ...]:
-    """The names for an ID of /etc/os-release, none where it is not known."""
+    """Return Ansible's distribution names for an /etc/os-release ID, or () if the ID is unknown."""
     return _NAMES.get(os_id, ())
 
 
 def judge_release(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """A warning, because Kubespray does not refuse other releases."""
+    """Warn if Kubespray does not list the OS release. Kubespray does not reject unlisted releases."""
     wanted, system = host.settings.get("os") or {}, found["os"]
     if not wanted:
         yield Unknown(_RELEASE, NO_SETTINGS)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The fix for a failed download, if the response shows its cause."""
+"""Choose the fix for a failed download from the server's response or the error."""
 
 from __future__ import annotations
 
@@ -26,7 +26,10 @@ _PROXY_AUTHENTICATION = 407
 
 
 def fix(failure: Mapping[str, Any], other_trust: str = "") -> str:
-    """Empty if the cause is not known. other_trust is this client's alternative to the trust store."""
+    """Return the fix for a failed request, or "" if the cause is unknown.
+
+    `other_trust` is this client's alternative to adding a CA to the host's trust store.
+    """
     status, error = failure["status"], str(failure["error"])
     if status == RATE_LIMITED:
         return "The server is rate limiting this host, even after retries. Try again later, or use a mirror."
@@ -45,7 +48,7 @@ def fix(failure: Mapping[str, Any], other_trust: str = "") -> str:
 
 
 def plain_http(runtime: str, registry: str, server: str) -> str:
-    """The setting that lets a runtime pull the images of a registry from this server without TLS."""
+    """Return advice for configuring `runtime` to pull the images of `registry` from `server` without TLS."""
     if runtime == "docker":
         return f"add {server} to docker_insecure_registries."
     if runtime == "crio":

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the host reaches what Kubespray downloads on it."""
+"""Check that the host can reach the files, images, charts and packages that Kubespray downloads."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ _REACH = (
     "Allow access to this server (check routes, firewall and DNS), set http_proxy and https_proxy, or mirror it with "
     "files_repo and registry_host as in Kubespray's offline.yml."
 )
-# What adds a file or an image to a closed place.
+# The fix for a file or image that is missing in an offline environment.
 BUNDLE = Fix(
     "If you use a bundle, set the shell variable BUNDLE to its directory and update it.",
     [
@@ -70,16 +70,16 @@ BUNDLE = Fix(
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """What the collector is to ask for: of a public origin one URL, of a mirror of one's own each file."""
+    """Return the collector's input: one URL per public server, or every URL of an offline mirror."""
     downloads = _downloads(host)
-    # Charts and packages are not downloaded by a delegate.
+    # Each host downloads its own charts and packages, even with a download delegate.
     own = host.settings.get("downloads") or {}
     charts = [each for each in own.get("charts", ()) if each["host"] == host.name]
     return {
         **({"charts": charts} if charts else {}),
         **({"repositories": {"proxy": own["package_proxy"]}} if "package_proxy" in own else {}),
         "urls": _asked(_on(host, downloads.get("urls")), bool(downloads.get("offline"))),
-        # Kubespray's download_validate_certs
+        # From Kubespray's download_validate_certs.
         "verify_certificates": downloads.get("validate_certs") is not False,
         "registries": [
             {
@@ -94,13 +94,13 @@ def wants(host: Host) -> dict[str, Any]:
 
 
 def _sample(downloads: Mapping[str, Any], registry: Mapping[str, Any]) -> dict[str, str]:
-    """One image of a public registry. mirror_check tests all images of the user's own."""
+    """Return one image to test-pull from a public registry. mirror_check tests all images of an offline registry."""
     names = (each["name"] for each in downloads.get("images") or () if not downloads.get("offline"))
     return next(({"image": name} for name in names if name.startswith(f"{registry['host']}/")), {})
 
 
 def _asked(entries: Sequence[Mapping[str, Any]], offline: bool) -> list[dict[str, Any]]:
-    """The URLs, each with the machines on which it is asked for: the host alone knows which one it is."""
+    """Return the URLs to request, each with its CPU architectures. The host picks those that match its own."""
     chosen: dict[tuple[str, str], str] = {}
     for entry in entries:
         for machine in entry["machines"]:
@@ -116,7 +116,7 @@ def _asked(entries: Sequence[Mapping[str, Any]], offline: bool) -> list[dict[str
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """The findings for what module_utils/_host/downloads.py collected."""
+    """Evaluate the data from module_utils/_host/downloads.py."""
     through = f" through {', '.join(found['proxies'])}" if found["proxies"] else ""
     yield from isolated("download_unreachable", _files, found, host, through)
     yield from isolated("download_unreachable", _proxy_scheme, found, host)
@@ -160,7 +160,7 @@ def _files(found: Mapping[str, Any], host: Host, through: str) -> Iterator[Findi
 
 
 def _proxy_scheme(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """For a host with its own proxy; proxy_invalid covers the cluster's."""
+    """Reject a host-specific proxy without a URL scheme. proxy_invalid covers the cluster-wide proxy."""
     if "proxy_invalid" in host.settings.get("passed", ()):
         for proxy in found["proxies"]:
             if "://" not in proxy:
@@ -210,7 +210,7 @@ def _registries(found: Mapping[str, Any], host: Host, through: str) -> Iterator[
     downloads, asked = _downloads(host), wants(host)
     where = _elsewhere(host)
     if not asked["registries"]:
-        # Wrong names are what registry_invalid says.
+        # registry_invalid reports the invalid image names.
         reason = (
             "No image has a valid reference."
             if downloads
@@ -225,9 +225,9 @@ def _registries(found: Mapping[str, Any], host: Host, through: str) -> Iterator[
     for registry in downloads.get("registries") or ():
         if registry["host"] in failures:
             yield _registry(registry, failures[registry["host"]], host, through)
-        # The runtime may have credentials.
+        # Ignore status 401: the runtime may have credentials that this test lacks.
         elif (pull := pulls.get(registry["host"])) and pull["status"] != _UNAUTHORIZED:
-            # It also waits longer.
+            # Usually only a warning, because the runtime also waits longer than this test.
             yield (
                 block if pull.get("is_redirected") and not _only_addons(registry, host) else warn
             )(
@@ -257,7 +257,7 @@ def _registry(
             f"Enable TLS on the registry, or {causes.plain_http(runtime, name, server)}",
         )
     if failure.get("works_with") == "ssl_cert_file":
-        # Kubespray runs nerdctl with that file, and nerdctl pulls by itself.
+        # With nerdctl, only warn: Kubespray passes it that file, and it pulls images without the runtime's service.
         return (warn if _downloads(host).get("image_tool") == "nerdctl" else block)(
             "registry_unreachable",
             f"The certificate of the registry {name} is trusted only through https_proxy_cert_file. The {runtime} "
@@ -275,7 +275,7 @@ def _unreachable(
     origin: str, failed: Sequence[Mapping[str, Any]], through: str, offline: bool, named: str
 ) -> Finding:
     if all(entry["status"] is None for entry in failed):
-        # Without a URL, so that all hosts that have this say the same.
+        # Leave out the file URL, so that all affected hosts report an identical message.
         return block(
             "download_unreachable",
             f"The download server {origin} cannot be reached{through}: {_why(failed[0])}.",
@@ -300,7 +300,7 @@ def _unreachable(
 
 
 def _named(host: Host, origin: str) -> str:
-    """The variables that hold an address of this origin, for downloads of this host."""
+    """Return the names of the variables whose URLs for this host point to `origin`."""
     names = [
         entry.get("variable") or f"downloads.{entry['what']}.url"
         for entry in _on(host, _downloads(host).get("urls"))
@@ -314,12 +314,12 @@ def _why(entry: Mapping[str, Any]) -> str:
 
 
 def _downloads(host: Host) -> Mapping[str, Any]:
-    """Kubespray's downloads, none where another machine makes them for this host."""
+    """Return Kubespray's download settings, or {} if another machine downloads for this host."""
     return {} if _elsewhere(host) else host.settings.get("downloads") or {}
 
 
 def _elsewhere(host: Host) -> str:
-    """Where the downloads of this host are made, if not on it; "" if on it."""
+    """Return a sentence naming the machine that downloads for this host, or "" if the host does so itself."""
     downloads = host.settings.get("downloads") or {}
     if downloads.get("localhost"):
         return "Kubespray downloads on the control node (download_localhost)."
@@ -329,14 +329,14 @@ def _elsewhere(host: Host) -> str:
             if delegate == host.name
             else f"Kubespray downloads on {delegate} (download_run_once)."
         )
-    # Kubespray takes one host of the control plane for it, which is not known here.
+    # The delegate is unknown here, but Kubespray picks a control plane host.
     if downloads.get("once") and not host.is_control_plane:
         return "Kubespray downloads on a host of the control plane (download_run_once)."
     return ""
 
 
 def _on(host: Host, entries: Sequence[Mapping[str, Any]] | None) -> list[Mapping[str, Any]]:
-    """Those of the entries that a host of these groups needs; without groups, every host does."""
+    """Return the entries that the host's groups need. An entry without groups applies to every host."""
     downloads = _downloads(host)
     if downloads.get("once") and downloads.get("delegate") == host.name:
         return list(entries or ())

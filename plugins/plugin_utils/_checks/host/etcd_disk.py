@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the disk of an etcd member is fast enough for etcd."""
+"""Check that an etcd member's disk is fast enough."""
 
 from __future__ import annotations
 
@@ -25,18 +25,19 @@ CHECKS: tuple[Check, ...] = (
         escalates=True,
     ),
 )
+# For the 10 ms limit, see
 # https://etcd.io/docs/latest/faq/#what-does-the-etcd-warning-failed-to-send-out-heartbeat-on-time-mean
-# So many times the first one, members lose their leader again and again.
+# Above etcd_fsync_block_times times that limit, the members keep losing their leader.
 THRESHOLDS: dict[str, float] = {"etcd_fsync_p99_ms": 10.0, "etcd_fsync_block_times": 20.0}
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """What the collector is told, beside etcd_member and the folder."""
+    """Return the collector's latency limit. Other modules supply etcd_member and the data directory."""
     return {"fsync_enough_ms": host.thresholds["etcd_fsync_p99_ms"]}
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """The findings for what module_utils/_host/etcd_disk.py collected."""
+    """Evaluate the data from module_utils/_host/etcd_disk.py."""
     if not host.is_etcd_member:
         yield Skipped("etcd_disk_slow", "The host is not an etcd member.")
         return

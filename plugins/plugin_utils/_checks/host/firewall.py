@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the host's own firewall allows the cluster's node, pod and Service traffic."""
+"""Check that the host's firewall allows the cluster's node, pod and Service traffic."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 from .ports import NO_PORTS
 
 CHECKS: tuple[Check, ...] = (
-    # What other hooks drop, such as prerouting, peer_probe finds by trying.
+    # Drops in other hooks, such as prerouting, are found by peer_probe's connection tests.
     Check(
         "firewall_active",
         "the host's input and forward rules allow node, pod and Service traffic",
@@ -47,7 +47,7 @@ class _Dropped(NamedTuple):
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """The flows for the collector to trace through the rules."""
+    """Return the flows that the collector traces through the firewall rules."""
     return {
         "firewall": {
             "flows": [flow._asdict() for flow in flows(host)],
@@ -57,7 +57,7 @@ def wants(host: Host) -> dict[str, Any]:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """One finding per firewall, from what module_utils/_host/firewall.py collected."""
+    """Yield one finding per firewall tool, from the data of module_utils/_host/firewall.py."""
     wanted = flows(host)
     if not wanted:
         yield Skipped("firewall_active", NO_PORTS)
@@ -79,7 +79,10 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 
 
 def _dropped(entries: Sequence[Mapping[str, Any]], wanted: Sequence[Flow]) -> Iterator[_Dropped]:
-    """The host only selects among our flows, so it cannot put a port or subnet into a command."""
+    """Yield the expected flows that the host reports as dropped.
+
+    The host can only select among these flows, so it cannot inject a port or subnet into a suggested command.
+    """
     for flow in wanted:
         for entry in entries:
             if tuple(map(entry.get, Flow._fields)) == flow:
@@ -108,7 +111,7 @@ def _finding(tool: str, dropped: Sequence[_Dropped], host: Host) -> Finding:
 
 
 def _is_certain(dropped: _Dropped, network: Mapping[str, Any]) -> bool:
-    """Whether the flow is still dropped once the cluster runs."""
+    """Return whether the flow would still be dropped after the cluster has added its own rules."""
     flow = dropped.flow
     if flow.between_hosts:
         return True
@@ -118,9 +121,10 @@ def _is_certain(dropped: _Dropped, network: Mapping[str, Any]) -> bool:
     if not dropped.in_iptables:
         return True
     if flow.hook == FORWARD:
-        # Calico and Flannel append their ACCEPT rules, which overrides only the policy. kube-router inserts them.
+        # Calico and Flannel append their ACCEPT rules, which override only the chain's policy. kube-router inserts its
+        # rules at the top.
         return not dropped.by_policy and network["plugin"] != "kube-router"
-    # nodelocaldns inserts its own.
+    # nodelocaldns inserts its own ACCEPT rules.
     return flow.name != NODE_DNS
 
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Judge what was found on a host, and say beforehand what is to be found out."""
+"""Run the per-host checks: build the collectors' input, and evaluate the data that they return."""
 
 from __future__ import annotations
 
@@ -27,25 +27,24 @@ from .answer import Answer
 
 
 class Judge(Protocol):
-    """A module that judges one subject.
+    """The interface of a check module, which evaluates the collector of the same name in module_utils/_host.
 
-    Where it has THRESHOLDS, they map names, which end in the unit, to defaults. Its function wants(host), if it has
-    one, says what the collector of the same name in module_utils/_host is told. USES, if it has that, names other
-    collectors whose results it also gets, each under its name.
+    Optional members: THRESHOLDS maps threshold names (which end in their unit) to defaults. wants(host) returns the
+    collector's input. USES names other collectors whose results the module also receives, each under its name.
     """
 
     @property
     def CHECKS(self) -> tuple[Check, ...]:
-        """All that it checks."""
+        """The checks that the module evaluates."""
 
     def judge(self, found: Mapping[str, Any], host: Host, /) -> Iterator[Finding]:
-        """found is what the collector returned, with root and container of answer.Answer.
+        """Yield the findings for the collector's result.
 
-        Its kubeadm is what that collector found, for whom kubeadm's own checks matter.
+        `found` also has "root" and "container" from answer.Answer, and the kubeadm collector's result as "kubeadm".
         """
 
 
-# Every module of this directory that declares CHECKS. Its collector has the same name.
+# Every module in this directory that declares CHECKS, keyed by its name, which is also its collector's name.
 JUDGES: dict[str, Judge] = {
     module.__name__.rpartition(".")[2]: module for module in declared.modules(directory="host")
 }
@@ -65,9 +64,9 @@ _OTHER_CHECKS = {
 
 
 def wants(host: Host, off: AbstractSet[str] = frozenset()) -> dict[str, Any]:
-    """All that the collectors are to be told of this host.
+    """Return the combined input of all collectors for this host.
 
-    off are the ids of checks that are switched off: a collector that only they need has nothing to do.
+    `off` has the ids of disabled checks. A collector is skipped if all of its checks are disabled.
     """
     left_out = [
         name for name, module in JUDGES.items() if {check.id for check in module.CHECKS} <= off
@@ -75,14 +74,14 @@ def wants(host: Host, off: AbstractSet[str] = frozenset()) -> dict[str, Any]:
     told: dict[str, Any] = {"etcd_member": host.is_etcd_member, "left_out": left_out}
     for module in JUDGES.values():
         if asks := getattr(module, "wants", None):
-            # _evaluate() calls it again and reports the exception.
+            # _evaluate() calls wants() again and reports the exception.
             with contextlib.suppress(Exception):
                 told.update(asks(host))
     return told
 
 
 def judge(answer: Answer | None, host: Host) -> Judged:
-    """Every check of JUDGES. answer is what the host's process said; None where no module ran."""
+    """Evaluate every check in JUDGES. `answer` is the host's response, or None if no module could run there."""
     judged = Judged()
     for name, module in JUDGES.items():
         found, reason = _subject(answer, name)
@@ -104,7 +103,7 @@ def _evaluate(module: Judge, found: Mapping[str, Any], host: Host) -> Iterator[F
 
 
 def _collector_failures(answer: Answer) -> Iterator[Finding]:
-    """One problem for all collectors that crashed, and one for all that timed out."""
+    """Yield one problem for all collectors that crashed, and one for all that timed out."""
     for prefix, report in ((failures.CRASH, crashed), (failures.TIMEOUT, timed_out)):
         ids: list[str] = []
         details: dict[str, None] = {}
@@ -120,7 +119,7 @@ def _collector_failures(answer: Answer) -> Iterator[Finding]:
 
 
 def _subject(answer: Answer | None, name: str) -> tuple[dict[str, Any] | None, str]:
-    """What was found of one subject, or None and why not."""
+    """Return (data, "") for the named collector, or (None, reason) if it returned no data."""
     if answer is None:
         return None, NOT_RUN
     subject = answer.found.get(name)
@@ -135,7 +134,7 @@ def _subject(answer: Answer | None, name: str) -> tuple[dict[str, Any] | None, s
 
 
 def _shown(finding: Finding) -> Finding:
-    """The same, fit to be shown whatever the host put into it."""
+    """Return the finding with its text made printable, because the text may contain data from the host."""
     if isinstance(finding, (Unknown, Skipped)):
         return finding._replace(reason=printable(finding.reason))
     message, fix = printable(finding["message"]), printable_fix(fix_of(finding))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Has the kernel the modules and options that Kubernetes, the network plugin and kube-proxy need?"""
+"""Check that the kernel has the modules and options that Kubernetes, the network plugin and kube-proxy need."""
 
 from __future__ import annotations
 
@@ -32,16 +32,16 @@ CHECKS = (
     ),
 )
 
-# kubeadm refuses a host (SystemVerification) without its own options, but for these; the last three it wants only with
-# version 1 of cgroups.
+# The entries of _OPTIONS["kubeadm"] whose absence does not fail kubeadm's SystemVerification. kubeadm requires the last
+# three only with cgroup v1.
 _OPTIONAL = frozenset(
     ("OVERLAY_FS", "CFS_BANDWIDTH", "SECCOMP", "SECCOMP_FILTER", "CGROUP_CPUACCT", "CGROUP_DEVICE", "CGROUP_FREEZER")
 )  # fmt: skip
-# With this module loaded a kernel says itself how it was built; kubeadm tries that.
+# The kernel module that provides /proc/config.gz. kubeadm tries to load it.
 _CONFIGS = "configs"
-# By who wants them; of alternatives, with a bar between them, one is enough.
-# kubeadm: https://github.com/kubernetes/system-validators/blob/master/validators/types_unix.go, and of its optional
-# ones those without which containerd's file system or limits of pods do not work.
+# The required kernel options, by component. "A|B" means that either is enough.
+# kubeadm: https://github.com/kubernetes/system-validators/blob/master/validators/types_unix.go, including the optional
+# ones that containerd's file system and pod resource limits need.
 # cilium: https://docs.cilium.io/en/stable/operations/system_requirements/#base-requirements
 _OPTIONS = {
     "kubeadm": (
@@ -58,7 +58,7 @@ _OPTIONS = {
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """The modules and options to look for."""
+    """Return the kernel modules and options that the collector should look for."""
     names = [
         name for options in _options(host).values() for each in options for name in each.split("|")
     ]
@@ -74,7 +74,7 @@ def _options(host: Host) -> dict[str, tuple[str, ...]]:
 
 
 def _modules(host: Host) -> list[Mapping[str, Any]] | None:
-    """Those without which Kubespray ends; None where that is not known."""
+    """Return the kernel modules without which Kubespray fails, or None if they are unknown."""
     listed = (host.settings.get("kernel") or {}).get("modules")
     if listed is None:
         return None
@@ -82,7 +82,7 @@ def _modules(host: Host) -> list[Mapping[str, Any]] | None:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """found is what module_utils/_host/kernel.py collected."""
+    """Evaluate the data from module_utils/_host/kernel.py."""
     yield from isolated(_ID, _judge_modules, found, host)
     yield from isolated(_OPTION, _judge_options, found, host)
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Where kubeadm was broken off in an earlier run, and what its own preflight would refuse in this one."""
+"""Detect an interrupted kubeadm init or join, and conditions that kubeadm's own preflight would reject."""
 
 from __future__ import annotations
 
@@ -61,13 +61,14 @@ _FILES = {
 }
 # https://github.com/kubernetes/system-validators/blob/v1.12.1/validators/types_unix.go
 _CONTROLLERS = ("cpu", "cpuset", "devices", "freezer", "memory", "pids")
-# By cgroup version, what a node needs even if kubeadm does not check. With v1 the kubelet does not start without
-# them (validateSystemRequirements); with v2 the runtime cannot apply the requests and limits of the system pods.
+# The controllers that a node needs even if kubeadm does not check them, by cgroup version. Without them, the kubelet
+# does not start on v1 (validateSystemRequirements), and on v2 the runtime cannot apply the requests and limits of the
+# system pods.
 _ESSENTIAL = {1: ("cpu", "cpuacct", "cpuset", "memory"), 2: ("cpu", "memory")}
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """Where Kubespray puts what the collector looks for."""
+    """Return the Kubespray directories that the collector inspects."""
     directories = host.settings.get("directories") or {}
     return {
         "kube_config_dir": directories.get("config"),
@@ -78,7 +79,7 @@ def wants(host: Host) -> dict[str, Any]:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """found is what module_utils/_host/kubeadm.py collected."""
+    """Evaluate the data from module_utils/_host/kubeadm.py."""
     if not (host.is_control_plane or host.is_node):
         for check in CHECKS:
             yield Skipped(check.id, refusals.NEITHER)
@@ -165,9 +166,10 @@ def _join(found: Mapping[str, Any], host: Host, reset: str) -> Iterator[Finding]
 
 
 def _loses_etcd(host: Host) -> bool:
-    """Whether a plain `kubeadm reset` takes the data of a member that it does not run.
+    """Return whether a plain `kubeadm reset` would delete the data of an etcd member that kubeadm does not manage.
 
-    It empties its own default folder where the cluster's configuration names no other (removeetcdmember.go in v1.35.4).
+    kubeadm empties /var/lib/etcd unless the cluster configuration names another directory (removeetcdmember.go in
+    v1.35.4).
     """
     folder = (host.settings.get("directories") or {}).get("etcd") or _ETCD_DATA
     return host.is_etcd_member and folder == _ETCD_DATA and not _etcd_by_kubeadm(host)
@@ -182,7 +184,7 @@ def _reset(host: Host) -> str:
     program = shlex.quote(f"{told.get('bin_dir', '/usr/local/bin')}/kubeadm")
     config = told.get("kube_config_dir", "/etc/kubernetes")
     certificates = shlex.quote(told.get("kube_cert_dir", f"{config}/ssl"))
-    # A member that kubeadm itself runs goes with the rest: kubeadm wants its folder to be empty.
+    # A kubeadm-managed etcd member is reset too, because kubeadm requires an empty data directory.
     keep = "" if _etcd_by_kubeadm(host) else f"{KEEP_ETCD} "
     return f"{program} reset -f {keep}--cert-dir {certificates}"
 

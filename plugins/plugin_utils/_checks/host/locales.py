@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Does the host have a locale with which Ansible reads any name, and how is one installed?"""
+"""Check that the host has a UTF-8 locale, which Ansible needs for non-ASCII names, and its default locale."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Comma
 from ..._text.outside import word
 from ..model import Finding, Host
 
-# What a host says is data: a command is made of these words only.
+# Host data is untrusted, so suggested commands use only these files and variables, and names that match _LOCALE.
 _LOCALE_PLACES = tuple(
     itertools.product(("etc/default/locale", "etc/locale.conf"), ("LANG", "LC_ALL"))
 )
@@ -27,7 +27,7 @@ _LOCALE = re.compile(r"(?P<language>[A-Za-z]+)(_[A-Z]+)?\.(?P<charset>[\w-]+)(@\
 
 
 def judge(found: Mapping[str, Any], _host: Host) -> Iterator[Finding]:
-    """found is what module_utils/_host/system.py collected."""
+    """Evaluate the locale data from module_utils/_host/system.py."""
     named = found["locale"]
     if named["utf8"] is None:
         yield warn(
@@ -38,7 +38,7 @@ def judge(found: Mapping[str, Any], _host: Host) -> Iterator[Finding]:
             _installed("en", "en_US.UTF-8", "UTF-8"),
         )
     elif named["default_exists"] is False:
-        # Not localectl: since Debian 13 systemd refuses to set a locale there.
+        # Edit the file directly: since Debian 13, localectl refuses to set the locale.
         places = [place for place in _LOCALE_PLACES if list(place) == named["default_in"]]
         file, variable = (*places, _LOCALE_PLACES[0])[0]
         there = word(named["utf8"])
@@ -58,7 +58,10 @@ def judge(found: Mapping[str, Any], _host: Host) -> Iterator[Finding]:
 
 
 def _installed(language: str, name: str, charset: str) -> list[Command]:
-    """How to install a locale: what is not in that file Debian's locale-gen does not keep, and it takes no argument."""
+    """Return the commands that install a locale with apt, dnf and zypper.
+
+    Debian's locale-gen takes no argument, and removes any locale that is not in /etc/locale.gen.
+    """
     of, _dot, rest = name.partition(".")
     of += rest[rest.index("@") :] if "@" in rest else ""
     lines = {

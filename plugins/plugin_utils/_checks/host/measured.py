@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a host has measured of its sudo and its names, made sure of, so that it can be judged here.
+"""Validate a host's sudo and hostname measurements before they are evaluated on the control node.
 
-A host may be broken or hostile. Its values stand in sentences and commands that are ours: each has to be one of what is
-known, a number within bounds, or a text in which nobody reads an order.
+A host may be broken or hostile, and its values end up in our messages and commands. Each value must therefore be a
+known constant, a number within bounds, or a string that cannot be mistaken for an instruction.
 """
 
 from __future__ import annotations
@@ -28,23 +28,23 @@ T = TypeVar("T")
 _MOST_ITEMS = 100
 _MOST_SECONDS = 1e6
 _LONGEST_SAID = 200
-# What a login may be called; it stands in commands that a person is going to type.
+# A valid user or group name. These names appear in commands that the user will run.
 _LOGIN = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.@+\\-]{0,127}")
 _UNKNOWN_LOGIN = "LOGIN"
 _NAME = re.compile(r"[^\W][\w.-]{0,252}")
 _UNKNOWN_NAME = "an invalid name"
-# The reasons that _sudo.py gives by itself; any other is what sudo says there.
+# The reasons that _sudo.py generates itself. Any other reason is sudo's own output.
 _REASON = re.compile(
     r"sudo exited with status -?[0-9]{1,5}|cannot execute sudo: [A-Z][A-Za-z ]{1,60}"
 )
 
 
 class MeasuredError(Exception):
-    """What came is not what a host measures."""
+    """The host's data does not have the expected format."""
 
 
 def sudo(given: object) -> SudoRuns:
-    """What measured() of module_utils/_sudo_check returned. Raises MeasuredError."""
+    """Validate the result of measured() in module_utils/_sudo_check. Raises MeasuredError."""
     runs = _mapping(given)
     finding, login = _mapping(runs.get("finding")), _mapping(runs.get("login"))
     with_tty = finding.get("with_tty")
@@ -73,7 +73,7 @@ def sudo(given: object) -> SudoRuns:
 
 
 def hostname(given: object) -> tuple[Names, Lookup, bool]:
-    """What HostnameCheck.measured() of module_utils/_hostname returned. Raises MeasuredError."""
+    """Validate the result of HostnameCheck.measured() in module_utils/_hostname. Raises MeasuredError."""
     found = _mapping(given)
     names, lookup = _mapping(found.get("names")), _mapping(found.get("lookup"))
     static, canonical = names.get("static"), lookup.get("canonical")
@@ -93,7 +93,7 @@ def hostname(given: object) -> tuple[Names, Lookup, bool]:
 
 
 def python(given: object) -> dict[str, str] | None:
-    """The Python that the host's process ran with; None for what is none."""
+    """Return the path and version of the Python that ran on the host, or None if the data is invalid."""
     if not isinstance(given, Mapping):
         return None
     return {key: printable(given.get(key) or "") for key in ("path", "version")}
@@ -120,7 +120,7 @@ def _flag(value: object) -> bool:
 def _seconds(value: object) -> float:
     if isinstance(value, bool) or not isinstance(value, (int, float)):
         raise MeasuredError
-    # Not a number is not within them either.
+    # NaN fails this comparison too.
     if not 0 <= value < _MOST_SECONDS:
         raise MeasuredError
     return float(value)
@@ -148,7 +148,7 @@ def _reason(value: object) -> str:
 
 
 def _asked(value: object) -> str:
-    """The line with which sudo asks for a password; it is only ever shown as a quotation."""
+    """Validate sudo's password prompt. Messages show it only in quotation marks."""
     if not isinstance(value, str):
         raise MeasuredError
     return printable(value, _LONGEST_SAID)
@@ -161,7 +161,7 @@ def _sudo_group(value: object) -> str:
 
 
 def _is_address(value: object) -> bool:
-    """Also with an interface, as a resolver gives one that is local to it."""
+    """Return whether `value` is an IP address. A link-local one may have a zone, as in fe80::1%eth0."""
     try:
         address = str(ipaddress.ip_address(value if isinstance(value, str) else ""))
     except ValueError:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the host has name servers that answer."""
+"""Check that the host has name servers and that they respond quickly."""
 
 from __future__ import annotations
 
@@ -29,12 +29,12 @@ CHECKS: tuple[Check, ...] = (
     Check("name_server_slow", "every name server answers quickly", "warn", Stage.NETWORK),
 )
 THRESHOLDS: dict[str, float] = {"name_server_ms": 300.0}
-# Where the resolver's configuration comes from differs with the distribution; these two are the common ones.
+# The source of the resolver configuration depends on the distribution; these are the two common ones.
 _WHERE = "in the host's network configuration or /etc/systemd/resolved.conf"
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """The findings for what module_utils/_host/names.py collected."""
+    """Evaluate the data from module_utils/_host/names.py."""
     servers = found["servers"]
     if servers is None:
         for check in CHECKS:
@@ -50,7 +50,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         for check in CHECKS[1:]:
             yield Skipped(check.id, "No name server is configured.")
         return
-    # The addresses at which the cluster itself has, or will have, its DNS.
+    # The addresses of the cluster's own DNS, which may not be deployed yet.
     own = (host.settings.get("network") or {}).get("dns") or []
     if found.get("no_attempts"):
         yield warn(

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the host has the addresses that the inventory gives it, and a way out."""
+"""Check that the host has the addresses that the inventory assigns to it, and a default route."""
 
 from __future__ import annotations
 
@@ -37,12 +37,12 @@ CHECKS: tuple[Check, ...] = (
         Stage.NETWORK,
     ),
 )
-# access_ip may be an address that a router translates, and need not be on the host.
+# access_ip is not checked: it may be a NAT address that is not on the host.
 _OWN = ("ip", "ip6")
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """The findings for what module_utils/_host/network.py collected."""
+    """Evaluate the data from module_utils/_host/network.py."""
     wanted = {name: str(host.variables[name]) for name in _OWN if host.variables.get(name)}
     yield from isolated("ip_not_on_interface", _addresses, found, wanted)
     yield from isolated("default_route_missing", _default_route, found, wanted)
@@ -120,7 +120,7 @@ def _twice(found: Mapping[str, Any]) -> Iterator[Finding]:
     for interface in found["interfaces"]:
         for cidr in interface["addresses"]:
             network = ipaddress.ip_interface(cidr).network
-            # A single address is nobody's network: such as those of Services, and one that moves from host to host.
+            # Skip /32 and /128 addresses, such as Service addresses and floating virtual IPs.
             if network.num_addresses > 1:
                 on.setdefault(network, {})[str(interface["name"])] = None
     twice = {network: names for network, names in on.items() if len(names) > 1}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether Ansible's apt module can run. For dnf, see dnf_python in prerequisites.py."""
+"""Check that Ansible's apt module can run. For dnf, see dnf_python in prerequisites.py."""
 
 from __future__ import annotations
 
@@ -30,9 +30,9 @@ _DEFAULT_PYTHON = "sed -n 's/^default-version = //p' /usr/share/python3/debian_d
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """found is what module_utils/_host/package_module.py collected."""
+    """Evaluate the data from module_utils/_host/package_module.py."""
     dpkg, error, python = found["packages"] or {}, found["error"], found["python"]
-    # Many changes of a deployed node run no package task.
+    # Only warn on a deployed node, because many day-2 changes run no package task.
     report = block if refusals.runs(found["kubeadm"], host) else warn
     if not found["apt"]:
         yield Skipped(_ID, "The host has no apt.")

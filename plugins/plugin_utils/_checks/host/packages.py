@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether packages can be installed on the host."""
+"""Check that dpkg is neither locked nor in a broken state, so that packages can be installed."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ CHECKS: tuple[Check, ...] = (
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """The findings for what module_utils/_host/packages.py collected."""
+    """Evaluate the data from module_utils/_host/packages.py."""
     if not found["dpkg"]:
         for check in CHECKS:
             yield Skipped(check.id, "The host has no dpkg.")
@@ -33,7 +33,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         yield Unknown("apt_locked", "Only root can see which process holds the dpkg locks.")
     elif found["users"]:
         yield from isolated("apt_locked", lambda: [_locked(found["users"])])
-        # What is being installed is not whole yet.
+        # Packages that are being installed look half-installed.
         yield Unknown("packages_broken", "A package installation is in progress.")
         return
     yield from isolated("packages_broken", _broken, found)

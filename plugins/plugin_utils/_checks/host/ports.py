@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the ports that Kubernetes needs on the host are free."""
+"""Check that the ports that Kubernetes needs on the host are free."""
 
 from __future__ import annotations
 
@@ -27,16 +27,16 @@ from . import refusals
 CHECKS: tuple[Check, ...] = (
     Check("port_taken", "the ports that Kubernetes needs are free", "block", Stage.REMAINS),
 )
-# The kernel keeps no more of a process's name.
+# The kernel truncates process names to this length.
 _NAME_LENGTH = 15
 _API_ADDRESS = "kube_apiserver_bind_address"
 NO_PORTS = "No required Kubernetes ports are known for this host."
 
 
 def needed(host: Host) -> dict[tuple[str, int], dict[str, Any]]:
-    """The ports that a host of these groups must have free, by protocol and number.
+    """Return the ports that must be free on this host, keyed by (protocol, number).
 
-    Two components may share one: the API and the local proxy to it.
+    Components that share a port, such as the API server and its local proxy, are merged into one entry.
     """
     found: dict[tuple[str, int], dict[str, Any]] = {}
     for port in _of_host(host):
@@ -56,14 +56,14 @@ def _of_host(host: Host) -> Iterator[Mapping[str, Any]]:
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """What the collectors of ports and of the firewall are told."""
+    """Return the input of the port and firewall collectors."""
     return {
         "ports": [{"protocol": protocol, "port": port} for protocol, port in needed(host)],
     }
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """The findings for what module_utils/_host/ports.py collected."""
+    """Evaluate the data from module_utils/_host/ports.py."""
     wanted = needed(host)
     if not wanted:
         yield Skipped("port_taken", NO_PORTS)
@@ -86,7 +86,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 
 
 def _bind_addresses(taken: Mapping[str, Any], host: Host) -> list[str]:
-    """Where this host's components listen on that port: addresses, or variables that hold one."""
+    """Return the addresses (or names of address variables) that this host's components bind the port to."""
     return [
         port.get("address") or "::"
         for port in _of_host(host)
@@ -95,7 +95,7 @@ def _bind_addresses(taken: Mapping[str, Any], host: Host) -> list[str]:
 
 
 def _shares_address(taken: Mapping[str, Any], host: Host) -> bool | None:
-    """Whether a listener is in a component's way; None if that depends on facts."""
+    """Return whether the listener's address conflicts with a component's, or None if that depends on facts."""
     ours = [host.variables.get(each, each) for each in _bind_addresses(taken, host)]
     theirs = _specific(taken["address"])
     if theirs is None or any(
@@ -106,7 +106,7 @@ def _shares_address(taken: Mapping[str, Any], host: Host) -> bool | None:
 
 
 def _specific(text: str) -> str | None:
-    """One address; None stands for all."""
+    """Return the normalized address, or None for a wildcard address."""
     parsed = ipaddress.ip_address(address(text) or "::")
     return None if parsed.is_unspecified else str(getattr(parsed, "ipv4_mapped", None) or parsed)
 
@@ -139,11 +139,11 @@ def _occupied(
             unseen.append(where)
         elif taken["process"] in _names(port):
             own.append(f"{taken['process']} ({where})")
-        # Of a tunnel, which only the kernel of a cluster at work has.
+        # A UDP socket without a process is a kernel tunnel endpoint of the running cluster.
         elif taken["process"] is None and taken["protocol"] == "udp":
             own.append(f"the kernel ({where})")
         else:
-            # Once for IPv4 and once for IPv6 is one finding.
+            # Report a process that listens on both IPv4 and IPv6 only once.
             others[taken["pid"], where] = _taken(taken, port)
     yield from others.values()
     if others:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the host has what the settings assume; _kubespray/settings/prerequisites.py lists that."""
+"""Check that the host meets the prerequisites that _kubespray/settings/prerequisites.py derives from the settings."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ USES = ("network", "system")
 
 
 class _NotKnownError(Exception):
-    """Its text is the reason."""
+    """A prerequisite cannot be evaluated. The message gives the reason."""
 
 
 class _Facts(NamedTuple):
@@ -67,7 +67,7 @@ class _Facts(NamedTuple):
         return [each["name"] for each in self.get("network", "interfaces")]
 
     def networks(self, interface: str | None = None) -> list[str]:
-        """Addresses with their prefix length."""
+        """Return the addresses of `interface`, or of all interfaces, in CIDR notation."""
         listed = self.get("network", "interfaces")
         return [
             net for each in listed if interface in (None, each["name"]) for net in each["addresses"]
@@ -77,21 +77,21 @@ class _Facts(NamedTuple):
         return [each.partition("/")[0] for each in self.networks(interface)]
 
     def node_addresses(self) -> list[str]:
-        """Not all addresses: a running node may hold the virtual IP."""
+        """Return the node's primary addresses only, because a running node may also hold the virtual IP."""
         given = [
             known for name in ("ip", "ip6") if (known := address(self.host.variables.get(name)))
         ]
         return given or self.addresses(self.get("network", "default", "dev"))[:1]
 
     def lacks(self, match: object) -> str:
-        """What the host has instead, unless something matched."""
+        """Return "" if `match` is true, or else a description of the host's interfaces and addresses."""
         if match:
             return ""
         return some((f"{name} ({some(self.networks(name))})" for name in self.names()), 5) or "none"
 
 
 def _within(addresses: list[str], ranges: list[str]) -> str:
-    """The first address that is in one of the ranges."""
+    """Return the first address that is in one of the ranges, or "" if there is none."""
     bounds = [found for each in ranges if (found := address_range(each))]
     for each in addresses:
         own = address_range(each)
@@ -101,7 +101,7 @@ def _within(addresses: list[str], ranges: list[str]) -> str:
 
 
 def _matches(patterns: list[str], texts: list[str]) -> bool:
-    # Go's syntax goes beyond Python's, and a pod's environment can be referenced.
+    # These are Go patterns. Python cannot evaluate POSIX classes ([:alpha:]) or pod environment references ($(NAME)).
     try:
         if not any("[:" in each or "$(" in each for each in patterns):
             return any(re.search(each, text) for each in patterns for text in texts)
@@ -119,7 +119,7 @@ def _interface(value: str, facts: _Facts) -> str:
 
 
 def _interface_pattern(value: str, facts: _Facts) -> str:
-    # Kubespray puts it into a double-quoted YAML string.
+    # Unescape backslashes: Kubespray puts the value into a double-quoted YAML string.
     return facts.lacks(_matches([value.replace("\\\\", "\\")], facts.names() + facts.addresses()))
 
 
@@ -175,7 +175,10 @@ def _no_ntp(package: str, facts: _Facts) -> bool:
 
 
 class _Kind(NamedTuple):
-    """message and fix are formatted with variable, value and found, which is what violated returned."""
+    """A kind of prerequisite.
+
+    `message` and `fix` are format strings with the fields variable, value and found (the result of `violated`).
+    """
 
     check: str
     violated: Callable[[str, _Facts], object]
@@ -291,7 +294,7 @@ KINDS = {
 
 
 def _entries(host: Host) -> Iterator[tuple[str, str, str | None]]:
-    """Kind, variable and value of each prerequisite of this host."""
+    """Yield (kind, variable, value) for each prerequisite of this host."""
     for entry in host.settings.get("prerequisites") or ():
         value = host.variables.get(entry["variable"], entry["value"])
         if entry["on"] in host.groups and value != "":
@@ -309,7 +312,7 @@ def wants(host: Host) -> dict[str, Any]:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """The findings for what module_utils/_host/prerequisites.py collected."""
+    """Evaluate the data from module_utils/_host/prerequisites.py."""
     if host.settings.get("prerequisites") is None:
         yield from (Unknown(check.id, NO_SETTINGS) for check in CHECKS)
         return

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which of the checks of kubeadm's own preflight count on a host.
+"""Determine which of kubeadm's own preflight checks apply to a host.
 
-What they are is in cmd/kubeadm/app/preflight/checks.go of Kubernetes. Those that only warn, and those of what Kubespray
-itself installs or sets before, have no judge here.
+They are defined in Kubernetes' cmd/kubeadm/app/preflight/checks.go. This collection does not replicate the ones that
+only warn, or that test something Kubespray installs or configures first.
 """
 
 from __future__ import annotations
@@ -23,26 +23,29 @@ RUN_ALREADY = "kubeadm has already run on this host and does not repeat its pref
 
 
 def runs(state: Mapping[str, Any] | None, host: Host) -> bool:
-    """Whether Kubespray will run kubeadm init or join on a host; state is what module_utils/_host/kubeadm.py found."""
+    """Return whether Kubespray will run kubeadm init or join on the host.
+
+    `state` is the data from module_utils/_host/kubeadm.py.
+    """
     if not (host.is_control_plane or host.is_node):
         return False
-    # By the same files as Kubespray.
+    # These flags come from the same files that Kubespray tests.
     done = (state or {}).get("ran" if host.is_control_plane else "joined")
     return done is not True
 
 
 def ignored(host: Host, name: str) -> bool:
-    """Whether kubeadm_ignore_preflight_errors has this check."""
+    """Return whether kubeadm_ignore_preflight_errors includes the kubeadm check `name`."""
     listed = (host.settings.get("kubeadm") or {}).get("ignored") or ()
     return "all" in listed or name.lower() in listed
 
 
 def count(state: Mapping[str, Any] | None, host: Host, name: str) -> bool:
-    """Whether kubeadm would refuse the host for this check; False also where the settings are not known."""
+    """Return whether kubeadm will enforce its check `name` on the host. False if the settings are unknown."""
     known = host.settings.get("kubeadm") is not None
     return known and runs(state, host) and not ignored(host, name)
 
 
 def accept(*names: str) -> str:
-    """The setting that makes kubeadm go on all the same."""
+    """Return the setting that makes kubeadm ignore these preflight errors."""
     return f"kubeadm_ignore_preflight_errors: [{', '.join(names)}]"

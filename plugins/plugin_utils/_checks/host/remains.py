@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether another or an earlier cluster is in the way of this one."""
+"""Detect another Kubernetes installation, or leftovers of an earlier one, on the host."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ CHECKS: tuple[Check, ...] = (
 
 
 class _Product(NamedTuple):
-    """Another Kubernetes: its units and folders, and how it is removed."""
+    """Another Kubernetes distribution: its systemd units, its directories and its uninstall command."""
 
     name: str
     units: tuple[str, ...]
@@ -74,19 +74,19 @@ _PRODUCTS = (
 )
 _OTHERS = frozenset(path for product in _PRODUCTS for path in product.paths)
 _KUBELET, _ETCD = "kubelet.service", "etcd.service"
-# Kubespray writes these, kubeadm by itself does not.
+# Files that Kubespray writes and plain kubeadm does not.
 _OF_KUBESPRAY = ("/etc/kubernetes/kubelet.env", "/etc/kubernetes/ssl/ca.crt")
 _JOINED = "/etc/kubernetes/kubelet.conf"
 _ENGINES = {"docker.service": "docker", "crio.service": "crio", "containerd.service": "containerd"}
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """What the collector is told: also a host that is to be no member may have been one."""
+    """Return the etcd data directory. It is inspected on every host, because any host may be a former member."""
     return {"etcd_data_dir": (host.settings.get("directories") or {}).get("etcd")}
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """The findings for what module_utils/_host/remains.py collected."""
+    """Evaluate the data from module_utils/_host/remains.py."""
     units = found["units"]
     yield from isolated("remains_of_cluster", _drop_ins, found, host)
     if units is None:
@@ -121,7 +121,8 @@ def _drop_ins(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     for each in found.get("commands", ()):
         unit, file = each["unit"], word(each["file"])
         if used.get(unit) and each["program"] != f"{programs}/{unit}":
-            # A wrapper may start Kubespray's program, and a node that has joined shows that it works.
+            # Otherwise only warn: a wrapper may start Kubespray's binary, and on a joined node the override evidently
+            # works.
             is_other = each["program"].endswith("/kubelet") and _JOINED not in found["paths"]
             yield (block if is_other else warn)(
                 "remains_of_cluster",
@@ -153,7 +154,11 @@ def _products(units: Sequence[str], paths: Sequence[str]) -> Iterator[Finding]:
 
 
 def _kubernetes(found: Mapping[str, Any], host: Host, others: bool) -> Iterator[Finding]:
-    """others: whether another product is or was there, which has some of the same files and takes them with it."""
+    """Report the files and services of a kubeadm or Kubespray cluster.
+
+    `others` is true if another distribution was found. It creates some of the same files, and removes them when it is
+    uninstalled.
+    """
     active = [unit for unit in (_KUBELET, _ETCD) if unit in found["units"]]
     paths = [path for path in found["paths"] if path not in _OTHERS]
     if not paths or (others and not _is_kubernetes(paths)):
@@ -164,7 +169,7 @@ def _kubernetes(found: Mapping[str, Any], host: Host, others: bool) -> Iterator[
             "remains_of_cluster",
             f"Neither kubelet nor etcd runs here, but a previous cluster left {', '.join(paths)}: its certificates "
             "and data would conflict with a new cluster.",
-            # Not the reset with --limit: Kubespray wants the facts of all other hosts for that.
+            # Do not suggest reset with --limit: Kubespray would need the facts of all other hosts.
             "If that cluster is no longer needed, delete its files.",
             [
                 on_host(
@@ -209,7 +214,7 @@ def _engine(units: Sequence[str], chosen: str | None) -> Iterator[Finding]:
         )
         return
     for unit, engine in _ENGINES.items():
-        # Docker brings containerd with it.
+        # Docker runs its own containerd.
         of_docker = engine == "containerd" and "docker.service" in units
         if unit in units and engine != chosen and not of_docker:
             yield warn(

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether SELinux and AppArmor let Kubernetes run."""
+"""Check that SELinux and AppArmor do not prevent Kubernetes from running."""
 
 from __future__ import annotations
 
@@ -31,16 +31,16 @@ CHECKS: tuple[Check, ...] = (
         Stage.SYSTEM,
     ),
 )
-# Where Kubespray itself sets preinstall_selinux_state ...
+# The OS families on which Kubespray applies preinstall_selinux_state.
 _SET_BY_KUBESPRAY = frozenset({"rhel", "fedora", "centos", "openeuler"})
-# ... which it does not on Amazon Linux, though that is like Fedora.
+# Kubespray leaves SELinux unchanged on Amazon Linux, although that is in the Fedora family.
 _LEFT_ALONE = "amzn"
-# Where Kubespray installs the package with apparmor_parser.
+# The OS families on which Kubespray installs apparmor_parser.
 _INSTALLED_BY_KUBESPRAY = frozenset({"debian", "ubuntu", "suse", "opensuse", "sles"})
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """The findings for what module_utils/_host/security.py collected."""
+    """Evaluate the data from module_utils/_host/security.py."""
     family = found["family"]
     if found["selinux"] == "enforcing":
         yield from isolated("selinux_enforcing", _enforcing, family, host.settings)

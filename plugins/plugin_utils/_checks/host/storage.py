@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Is there room where the cluster's directories will lie, and can one write and execute there?"""
+"""Check that the cluster's directories have enough disk space, are writable and allow execution."""
 
 from __future__ import annotations
 
@@ -54,34 +54,34 @@ CHECKS = (
         _REMOTE_TMP, "the SSH user can write to Ansible's temporary directory", "block", Stage.REACH
     ),
 )
-# What must be free. etcd: two of its databases at their limit of 2 GiB; containerd: the images of one node;
-# releases: what Kubespray downloads.
+# The required free space. etcd: two databases at the 2 GiB quota. containerd: the images of one node. releases:
+# Kubespray's downloads.
 THRESHOLDS: dict[str, float] = {
     "etcd_free_gib": 4.0,
     "containerd_free_gib": 10.0,
     "kubelet_free_gib": 2.0,
     "releases_free_gib": 0.75,
     "root_free_gib": 1.0,
-    # What tasks that copy files put there; by default it is in the login's home.
+    # For Ansible's temporary files, which are in the SSH user's home directory by default.
     "remote_tmp_free_gib": 0.1,
-    # With less than this part of one of these it is not a matter of time any more.
+    # Block instead of warning if the free space is below this percentage of the required amount.
     "free_block_percent": 25.0,
-    # kubelet drives pods away at 5 %.
+    # The kubelet evicts pods at 5 %.
     "inodes_free_percent": 6.0,
 }
 _MB_IN_GIB = 1024
 
-# Beside the directories of the settings. Nothing is executed in /tmp: hosts hardened with noexec there are fine.
+# Checked in addition to the directories in the settings. Nothing is executed in /tmp, so noexec is allowed there.
 _ALWAYS = {"root": "/", "etc": "/etc", "var": "/var", "tmp": "/tmp"}
 _CNI = "/opt/cni/bin"
 _EXECUTED = ("bin", "cni", "containerd", "kubelet")
-# On a system that is read-only there on purpose Kubespray takes another place for these. The root of Fedora CoreOS is a
-# list of files (composefs), and so always full.
+# Ignored if they are read-only on an immutable OS, where Kubespray uses other locations. The root file system of Fedora
+# CoreOS (composefs) also always appears full.
 _ELSEWHERE = ("bin", "root")
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """The directories to look at, by name."""
+    """Return the directories that the collector inspects, by name."""
     listed = host.settings.get("directories") or {}
     named = {name: path for name, path in listed.items() if isinstance(path, str)}
     if not host.is_etcd_member:
@@ -96,7 +96,7 @@ def wants(host: Host) -> dict[str, Any]:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """found is what module_utils/_host/storage.py collected."""
+    """Evaluate the data from module_utils/_host/storage.py."""
     mounts = found["mounts"]
     places = {name: {**place, **mounts[place["mount"]]} for name, place in found["places"].items()}
     if found["immutable"]:
@@ -141,7 +141,7 @@ def _of_login(own: Mapping[str, Any] | None, place: Mapping[str, Any]) -> Iterat
 def _space(
     places: Mapping[str, Mapping[str, Any]], thresholds: Mapping[str, float]
 ) -> Problem | None:
-    """One problem for all places: what lies in the same file system is fixed together."""
+    """Return a single problem for all directories that are low on space, with one entry per file system."""
     short: dict[str, tuple[float, float, str]] = {}
     for name, place in places.items():
         free, wanted = place["free_mb"] / _MB_IN_GIB, thresholds[f"{name}_free_gib"]
@@ -171,7 +171,7 @@ def _inodes(places: Mapping[str, Mapping[str, Any]], wanted: float) -> Iterator[
         return
     short = {}
     for place in known:
-        # Some file systems make inodes as they need them.
+        # File systems that allocate inodes dynamically report a total of 0.
         if place["inodes"]:
             percent = 100 * place["inodes_free"] / place["inodes"]
             if percent < wanted:
@@ -219,14 +219,14 @@ def _mounts(places: Mapping[str, Mapping[str, Any]]) -> Iterator[Finding]:
 
 
 def _remount(option: str, mounts: Iterable[str]) -> str:
-    """The commands for all of them, what is mounted in another one after that."""
+    """Return one command line that remounts all the mount points, parents before children."""
     return " && ".join(
         f"mount -o remount,{option} {shlex.quote(mount)}" for mount in sorted(mounts)
     )
 
 
 def _listed(mounts: Mapping[str, list[str]]) -> str:
-    """Such as: "/ (with /etc, /var) is mounted"."""
+    """Return a phrase such as "/ (with /etc, /var) is mounted"."""
     texts = []
     for mount, paths in mounts.items():
         below = [path for path in dict.fromkeys(paths) if path != mount]

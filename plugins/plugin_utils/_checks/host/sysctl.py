@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the host's own sysctl settings break Kubespray's, now or at the next boot."""
+"""Check that the host's own sysctl settings do not break Kubespray's, now or at the next boot."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def _wanted(host: Host) -> Mapping[str, Any]:
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """The file that Kubespray writes, and the keys that it sets there."""
+    """Return the path of Kubespray's sysctl file and the keys that Kubespray sets in it."""
     wanted = _wanted(host)
     return {
         "sysctl_file": host.variables.get("sysctl_file_path") or wanted.get("file"),
@@ -51,7 +51,7 @@ def wants(host: Host) -> dict[str, Any]:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """found is what module_utils/_host/sysctl.py collected."""
+    """Evaluate the data from module_utils/_host/sysctl.py."""
     if not wants(host)["sysctl_file"]:
         yield from (Unknown(check.id, NO_SETTINGS) for check in CHECKS)
         return
@@ -105,7 +105,7 @@ def _overridden(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 
 
 def _comment_out(file: str, keys: Iterable[str]) -> list[Command]:
-    """A dot in the pattern matches both separators of a key."""
+    """Return the sed command that comments out these keys, whether they are written with "." or "/"."""
     pattern = "|".join(re.sub(r"[^\w-]", ".", key, flags=re.ASCII) for key in keys)
     line = ["sed", "-Ei", "--follow-symlinks", rf"s/^\s*-?({pattern})\s*=/# &/", file]
     return [on_host(line)] if is_word(file) and file.startswith("/") else []

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Is this a machine, and a system, on which this Kubespray installs this Kubernetes?"""
+"""Check that the host's hardware and operating system suit this Kubespray and Kubernetes version."""
 
 from __future__ import annotations
 
@@ -77,14 +77,14 @@ CHECKS = (
         Stage.SOFTWARE,
     ),
 )
-# kubeadm refuses a control plane host with less than two, and with less than this memory.
+# kubeadm's minimum CPU count and memory for a control plane host.
 _KUBEADM_CPUS, _KUBEADM_MB = 2, 1700
 THRESHOLDS: dict[str, float] = {"control_plane_cpus": _KUBEADM_CPUS, "node_cpus": 1}
 _VERSION = re.compile(r"\d+(\.\d+)*")
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """found is what module_utils/_host/system.py collected."""
+    """Evaluate the data from module_utils/_host/system.py."""
     yield from isolated("os_unsupported", _os, found, host)
     yield from isolated("os_release_unlisted", distributions.judge_release, found, host)
     yield from isolated("architecture_unsupported", _architecture, found, host)
@@ -204,7 +204,7 @@ def _cgroup(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         found["kubeadm"], host, "SystemVerification"
     )
     version, kubernetes = found["cgroup"], host.settings.get("kube_version")
-    # A container has those of its machine, and sees which.
+    # This also works in a container, which sees the cgroup version of the underlying machine.
     if version == 2:
         return
     if not (host.is_control_plane or host.is_node):
@@ -264,7 +264,7 @@ def _memory(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 def _cpus(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     role = "control_plane" if host.is_control_plane else "node"
     own, cpus = host.thresholds[f"{role}_cpus"], found["cpus"]
-    # The threshold's default is kubeadm's wish.
+    # The default threshold mirrors kubeadm's minimum, so ignoring kubeadm's NumCPU check lifts it too.
     same = host.is_control_plane and own == _KUBEADM_CPUS
     ignored = host.is_control_plane and refusals.ignored(host, "NumCPU")
     if same and ignored:
@@ -303,7 +303,7 @@ def _swap(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif swap and available is None:
         yield Unknown("swap_on", NOT_READ)
     elif (used := sum(each["used_mb"] for each in swap)) > (available or 0):
-        # With room for it, Kubespray switches swap off by itself.
+        # If there is enough free memory, Kubespray disables swap itself.
         yield block(
             "swap_on",
             f"{used} MiB of swap are in use ({', '.join(each['name'] for each in swap)}) and only {available} MiB "

@@ -31,13 +31,17 @@ def _binds_all(v: Variables) -> bool:
 
 
 def _endpoint_has_proxy_port(v: Variables) -> bool:
-    """False up to Kubespray 2.29, or if the user overrides it. The template may need facts, so it is not evaluated."""
+    """Return whether kube_apiserver_global_endpoint uses the local proxy's port.
+
+    It does not in Kubespray 2.29 and earlier, or if the user overrides it. The template may need facts, so it is
+    inspected without being evaluated.
+    """
     template = v.values.raw("kube_apiserver_global_endpoint")
     return template is None or "localhost:{{ loadbalancer_apiserver_port" in str(template)
 
 
 def _proxied_endpoint(v: Variables) -> str:
-    """The endpoint, if the user's own no_proxy does not exempt it."""
+    """Return the API endpoint's host if a proxy is set and the user's no_proxy does not exempt it, else ""."""
     if not v.values.raw("https_proxy") or not v.values.text("no_proxy") or not v["https_proxy"]:
         return ""
     name = _NAME if v["loadbalancer_apiserver"] else "access_ip" if v["access_ip"] else "ip"

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Apply the tables of requirements that Kubespray does not assert to a cluster's variables."""
+"""Check the cluster's variables against the requirements that Kubespray does not assert itself."""
 
 from __future__ import annotations
 
@@ -34,14 +34,17 @@ _MAX_SHOWN = 120
 
 
 def judge(values: Values, misshapen: Iterable[Finding] = ()) -> Judged:
-    """values are those of the first control plane host."""
+    """Apply all rules to `values`, the variables of the first control plane host.
+
+    `misshapen` adds the findings about variables of the wrong type.
+    """
     variables = Variables(values)
     findings: list[Finding] = []
     for check, rules in TABLES.items():
         for rule in rules:
             found = isolated(check, _apply, check, rule, variables)
             findings += [each for each in found if each not in findings]
-    # A rule that names the variable has the better fix.
+    # Drop a wrong-type finding if a rule already reported the variable, because the rule's fix is more specific.
     named = " ".join(each["message"] for each in findings if isinstance(each, dict))
     findings += (
         each

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Feature gates that the requested Kubernetes rejects. Before it is downloaded, only a table can tell."""
+"""Detect feature gates that the requested Kubernetes version rejects.
+
+The binaries are not downloaded yet, so the gates are looked up in feature_gates.yml.
+"""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The feature gates that each Kubernetes release has removed, and all that are locked in it. The names are from the
-# files *feature_list.yaml below test/ in the source of Kubernetes.
+# For each Kubernetes release: the feature gates that it removed, and all gates that are locked in it. The names come
+# from the *feature_list.yaml files under test/ in the Kubernetes source.
 "1.33":
   removed: >-
     CPUManager

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The format of each address, name, port and path that Kubespray writes into a configuration unchecked."""
+"""Validate the addresses, names, ports and paths that Kubespray writes into configuration files unchecked."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ Condition = Callable[[Variables], object]
 
 
 class Format(NamedTuple):
-    """hidden: the value may contain a credential."""
+    """A value format. `hidden` is true if the value may contain a credential and must not be shown."""
 
     expected: str
     accepts: Callable[[Any], object]
@@ -44,7 +44,7 @@ def _list_of(expected: str, accepts: Callable[[Any], object]) -> Format:
 
 
 def _flattened(form: Format) -> Format:
-    """Kubespray applies the flatten filter, so a single entry need not be in a list."""
+    """Make a list format accept a single entry too, for variables that Kubespray passes through flatten."""
     return form._replace(
         accepts=lambda value: form.accepts(value if isinstance(value, list) else [value])
     )
@@ -55,7 +55,7 @@ def _is_host(value: object) -> object:
 
 
 def _is_forwarder(value: object) -> bool:
-    """CoreDNS takes addresses with an optional protocol and port, or a resolv.conf."""
+    """Return whether CoreDNS can forward to `value`: addresses (protocol and port optional) or a resolv.conf path."""
     hosts = [re.sub(r"^\w+://|%.*", "", each) for each in str(value).split()]
     return all(
         host.startswith("/") or address(host) or address(re.sub(r":\d+$", "", host).strip("[]"))
@@ -114,7 +114,7 @@ def _uses(plugin: str) -> Condition:
     return lambda v: v.uses(plugin)
 
 
-# When the variables are used, and their names by format.
+# Each row: (the condition under which Kubespray uses the variables, {format: space-separated variable names}).
 FORMATS: tuple[tuple[Condition, dict[Format, str]], ...] = (
     (
         lambda _v: True,
@@ -152,7 +152,7 @@ FORMATS: tuple[tuple[Condition, dict[Format, str]], ...] = (
         },
     ),
     (
-        # By default it repeats the address.
+        # The name defaults to the load balancer's address, which is already checked.
         lambda v: (
             v["loadbalancer_apiserver"]
             and v["apiserver_loadbalancer_domain_name"] != v["loadbalancer_apiserver.address"]

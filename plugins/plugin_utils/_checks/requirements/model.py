@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A requirement between Kubespray variables, and how it reads them."""
+"""The Rule type for requirements on Kubespray variables, and the accessor that rules read variables with."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ class Variables:
         self._known: dict[str, Any] = {}
 
     def __getitem__(self, name: str) -> Any:
-        """Raises UnresolvedError."""
+        """Return the variable's value. Raises UnresolvedError if it cannot be evaluated."""
         first, *keys = name.split(".")
         raw = self.values.raw(first)
         if raw is None:
@@ -60,28 +60,28 @@ class Variables:
         return value
 
     def on(self, *names: str) -> bool:
-        """Whether all of these are true."""
+        """Return whether all the named variables are true."""
         return all(self.text(name).lower() in ("true", "yes", "on", "1") for name in names)
 
     def text(self, name: str) -> str:
         return "" if self[name] is None else str(self[name]).strip()
 
     def items(self, name: str) -> list[Any]:
-        """A list; empty for any other value."""
+        """Return the variable's items if it is a list, else []."""
         return list(self[name]) if isinstance(self[name], (list, tuple)) else []
 
     def uses(self, plugin: str) -> bool:
-        """Whether this network plugin is installed."""
+        """Return whether the cluster uses this network plugin."""
         return self.text("kube_network_plugin") == plugin or (
             plugin == "cilium" and self.on("cilium_deploy_additionally")
         )
 
     def network(self, name: str) -> Network | None:
-        """A CIDR or a single address; None for any other value."""
+        """Parse the variable as a CIDR or a single address. Return None for any other value."""
         return network(self.text(name))
 
     def overlaps(self, name: str, *others: str) -> bool:
-        """Whether an address or a CIDR overlaps any in these comma-separated variables."""
+        """Return whether the address or CIDR in `name` overlaps any in the comma-separated variables `others`."""
         own = self.network(name)
         parts = (network(part) for other in others for part in self.text(other).split(","))
         return own is not None and any(part is not None and own.overlaps(part) for part in parts)
@@ -95,7 +95,10 @@ def network(text: str) -> Network | None:
 
 
 class Rule(NamedTuple):
-    """In message and fix, <name> stands for the value of a variable, and <found> for what violated returned."""
+    """A requirement on variables.
+
+    In `message` and `fix`, <name> is replaced by that variable's value, and <found> by the result of `violated`.
+    """
 
     violated: Callable[[Variables], object]
     message: str

@@ -33,7 +33,7 @@ def _cilium_replaces_proxy(v: Variables) -> bool:
 def _missing_manifests(v: Variables) -> str:
     if not v.uses("custom_cni") or v["custom_cni_chart_release_name"]:
         return ""
-    # Relative paths and playbook_dir depend on where Kubespray's own playbook is.
+    # Skip relative paths and paths with playbook_dir: they depend on the location of Kubespray's own playbook.
     if "playbook_dir" in str(v.values.raw("custom_cni_manifests")):
         return ""
     paths = [Path(str(each)) for each in v.items("custom_cni_manifests")]
@@ -45,7 +45,10 @@ def _peers(v: Variables, name: str) -> int:
 
 
 def _allocates_node_cidrs(v: Variables) -> bool:
-    """Only then does kubeadm validate the node prefix. With Kube-OVN it gets no pod subnet."""
+    """Return whether Kubernetes allocates node CIDRs; only then does kubeadm validate the node prefix.
+
+    With Kube-OVN, kubeadm is given no pod subnet.
+    """
     return not (
         v.uses("kube-ovn")
         or (v.uses("calico") and not v.on("calico_ipam_host_local"))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Variables that are not the list or the mapping that Kubespray's default is, and that Kubespray uses as such."""
+"""Detect variables that Kubespray uses as a list or mapping, but that the user set to another type."""
 
 from __future__ import annotations
 
@@ -22,7 +22,8 @@ from ..._kubespray.prediction.conditions import Conditions, defaults, has_lookup
 from ..._kubespray.settings.unread import places
 from ..._kubespray.settings.values import Values
 
-# The uses that fail, or that take a string apart. A for loop and join also accept a mapping.
+# Patterns for Jinja uses that fail on the wrong type, or iterate over a string's characters. A for loop and join also
+# accept a mapping.
 _AS_LIST = r"""'loop': ['"]\{\{ *NAME *\}\}|\bNAME \+ |\+ NAME\b(?! *\|)"""
 _AS_ITERABLE = r"\bfor \w+ in NAME *-?%|\bNAME(, true\))?\)? *\| *join\b"
 _AS_MAPPING = r"\bNAME(\.(items|keys|values)\(| *\| *(dict2items|dictsort|combine)\b|\[)"
@@ -31,7 +32,7 @@ _AS_MAPPING = r"\bNAME(\.(items|keys|values)\(| *\| *(dict2items|dictsort|combin
 def find(
     root: Path, given: Mapping[str, Any], values: Values, directory: Path | None
 ) -> Iterator[Problem]:
-    """given are the user's variables. Raises KubesprayError."""
+    """Yield a problem for each of the user's variables in `given` that has the wrong type. Raises KubesprayError."""
     index = source.of(root)
     for name, raw in given.items() if index.matching("playbooks/cluster.yml") else ():
         default = defaults(index).get(name)
@@ -42,7 +43,7 @@ def find(
         ):
             continue
         value = values.get(name)
-        # Before 2.19, ansible-core converts a string that looks like a list.
+        # Skip strings that look like a list or mapping, because ansible-core before 2.19 converts them.
         if (
             not value
             or _shape(value) == _shape(default)
@@ -77,7 +78,7 @@ def _shape(value: object) -> str:
 
 
 def _used(index: source.Index, values: Values, name: str, use: str) -> str:
-    """The file of the first task that may run and does not test the type itself."""
+    """Return the file of the first task that may run and matches `use` without testing the type, or ""."""
     decided = Conditions(index, prepared(index, values))
     for task in (each for each in playbook(index).tasks if name in each.words):
         text = "".join([str(task.scopes), *map(index.text, task.templates)])

@@ -18,10 +18,11 @@ from ..between_hosts.plan import Pair
 def blame(
     tried: Collection[Pair], failed: Collection[Pair]
 ) -> Iterator[tuple[str | None, list[Pair]]]:
-    """Each failed pair once, with the node at fault; None if everything failed and no single node stands out.
+    """Yield (node at fault, its failed pairs), covering each failed pair once.
 
-    A node is at fault if several connections in one direction were tried and all failed. What remains belongs to the
-    node with the larger share of failures, the target if they are equal.
+    The node is None if everything failed and no single node stands out. A node is at fault if several connections in
+    one direction were tried and all failed. Each remaining pair goes to the node with the larger share of failures, or
+    to the target in a tie.
     """
     left = set(failed)
     if left == set(tried) and all(len({pair[end] for pair in left}) > 1 for end in (0, 1)):

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Pods reach the external destinations that their hosts reach. A difference may be policy, so it only warns."""
+"""Check that pods reach the external destinations that their hosts reach.
+
+A difference may be intended by a network policy, so it is only a warning.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,7 @@ ID = CHECKS[0].id
 
 
 def evaluate(workload: Workload) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its host."""
+    """Yield (host, finding) pairs."""
     broken = {each.source for each in workload.probes if each.failed}
     for host, outcome in workload.nodes.items():
         tried = workload.egress.get(host, ())

@@ -19,7 +19,7 @@ from .records import Workload
 
 
 def evaluate(cluster: Cluster, workload: Workload) -> dict[str, Judged]:
-    """The results by place. Consequences are suppressed later, together with those of the other checks."""
+    """Return the results for each host and the cluster. causes.explain() later hides those that have another cause."""
     checks = {
         **dict.fromkeys(workload.nodes, startup.HOST_CHECKS + layers.CHECKS + egress.CHECKS),
         CLUSTER: startup.CLUSTER_CHECKS,

@@ -35,9 +35,10 @@ NETWORK, _MTU, _HOST, _SERVICE, _API, _DNS, _NODE_PORT, KUBELET = (check.id for 
 
 
 class Layer(NamedTuple):
-    """path takes the sources and the targets.
+    """One network layer: the kinds of probes that test it, and the wording of a failure.
 
-    With any_backend, a probe passes if one attempt did. everywhere is the severity if no probe passed.
+    `path` is a format string for the sources ({0}) and targets ({1}). If `any_backend` is true, a probe passes if any
+    attempt succeeded. `everywhere` is the severity if all probes failed.
     """
 
     check: str

@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._workload import objec
 from ..._text.outside import is_word
 from ..deployed.model import Cluster
 
-# How long a failure must persist before it counts.
+# How long a failure must persist before it is reported.
 _PATIENCE_SECONDS = 20.0
 
 
@@ -29,7 +29,7 @@ _RECONNECT_SECONDS = 130
 
 
 def stopped(state: str, reason: str) -> dict[str, Any]:
-    """A plan without a test."""
+    """Return a plan that runs no test, with the state and reason to report."""
     return {
         "state": state,
         "reason": reason,
@@ -41,10 +41,10 @@ def stopped(state: str, reason: str) -> dict[str, Any]:
 
 
 def make(cluster: Cluster, left_out: Collection[str], wait: float, owner: str) -> dict[str, Any]:
-    """The plan as plain data; left_out are the hosts outside --limit.
+    """Return the test plan as plain data. `left_out` are the hosts outside --limit.
 
-    If all control plane hosts are left out, the first one takes part as the reference: it creates the workload and
-    gives even a single worker a peer.
+    If all control plane hosts are left out, the first one still takes part as the "reference" host: it creates the
+    workload and gives even a single worker a peer.
     """
     selected = [host for host in cluster.kubelets if host not in left_out]
     excluded = {host: why for host in selected if (why := _unfit(cluster, host))}
@@ -75,14 +75,18 @@ def make(cluster: Cluster, left_out: Collection[str], wait: float, owner: str) -
         "hosts": {host: _participant(cluster, host) for host in hosts},
         "excluded": excluded,
         "patience": patience,
-        # Of one task, and of the whole test if every node fails and Ansible has its default of five forks.
+        # "timeout" limits one task. "lifetime" covers the whole test, even if every node fails with Ansible's default
+        # of five forks.
         "timeout": timeout,
         "lifetime": 4 * timeout + math.ceil(len(hosts) * patience / 2),
     }
 
 
 def _until_reconnected(cluster: Cluster, api_hosts: Collection[str]) -> int:
-    """Seconds. Clients need only one API server, so the oldest counts."""
+    """Return the seconds until clients have reconnected after an API outage.
+
+    Clients need only one API server, so the one that has been up longest decides.
+    """
     ages = [
         (cluster.part(host, "control_plane") or {}).get("api_server_seconds") for host in api_hosts
     ]
@@ -90,7 +94,7 @@ def _until_reconnected(cluster: Cluster, api_hosts: Collection[str]) -> int:
 
 
 def _unfit(cluster: Cluster, host: str) -> str | None:
-    """Why waiting for a pod on this host would be pointless."""
+    """Return why the host cannot run a test pod, or None if it can."""
     kubelet = cluster.part(host, "kubelet")
     if kubelet is None:
         return "the state of the host could not be read"
@@ -111,7 +115,7 @@ def _participant(cluster: Cluster, host: str) -> dict[str, Any]:
         "names": [node, *sorted(cluster.addresses(host))],
         "image": image if image and is_word(image) else None,
         "worker": known.is_node,
-        # With the other modes Kubespray installs no cluster DNS.
+        # With dns_mode manual or none, Kubespray installs no cluster DNS.
         "dns": known.variables.get("dns_mode") not in ("manual", "none"),
         "node_port_addresses": str(
             known.variables.get("kube_proxy_nodeport_addresses")

@@ -35,7 +35,7 @@ _RECORD = {
 
 
 class Probe(NamedTuple):
-    """The last round of one probe. source and target are the same host if the destination is a Service."""
+    """The result of a probe's last round. `source` equals `target` if the destination is a Service."""
 
     kind: str
     source: str
@@ -48,7 +48,7 @@ class Probe(NamedTuple):
 
 
 class Outcome(NamedTuple):
-    """How far the test got on a node: one of states, and why."""
+    """How far the test got on a node: a constant from the states module, and the reason."""
 
     state: str
     reason: str
@@ -56,20 +56,23 @@ class Outcome(NamedTuple):
 
 @dataclass(frozen=True)
 class Workload:
-    """notes say which parts were left out; policies name network policies that may apply to the test pods."""
+    """The results of the workload test.
+
+    `notes` describe the parts that were skipped. `policies` names network policies that may apply to the test pods.
+    """
 
     nodes: Mapping[str, Outcome]
     probes: list[Probe]
     notes: list[str]
     policies: list[str]
-    # A workload controller that created no pod; empty if all did.
+    # Describes a workload controller that created no pod; empty if all controllers worked.
     fault: str
-    # By host, the pod's error for each external destination that the host reaches.
+    # For each host, the external destinations that the host reaches, each with the error from the pod, if any.
     egress: Mapping[str, Sequence[Mapping[str, str]]] = field(default_factory=dict)
 
 
 def read(cluster: Cluster, results: Mapping[str, Any]) -> Workload:
-    """results are the registered results of the probe step, by host."""
+    """Build the Workload from `results`, the registered result of the probe step on each host."""
     nodes, records, egress = {}, [], {}
     for host in cluster.kubelets:
         if host not in cluster.found:
@@ -92,7 +95,7 @@ def read(cluster: Cluster, results: Mapping[str, Any]) -> Workload:
         for each in record["probes"]
         if each["source"] in cluster.hosts
         and each["target"] in cluster.hosts
-        # A pod without its listener says nothing about the network.
+        # A probe of a pod whose listener is not running proves nothing about the network.
         and (each["kind"] == kinds.KUBELET or each["target"] not in absent)
     ]
     notes = dict.fromkeys(record["note"] for record in records if record["note"])

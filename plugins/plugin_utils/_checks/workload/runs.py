@@ -19,19 +19,19 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host.files import tex
 
 
 def _machine() -> str:
-    """Equal for two runs only if a pid means the same process to both."""
+    """Return an id for this boot and PID namespace. Two runs can compare PIDs only if their ids are equal."""
     boot = text("/proc/sys/kernel/random/boot_id")
     pids = os.path.realpath("/proc/self/ns/pid").rpartition("/")[2]
     return hashlib.sha256(f"{socket.gethostname()} {boot} {pids}".encode()).hexdigest()[:16]
 
 
 def owner(pid: int) -> str:
-    """The owner annotation of the run whose ansible-playbook has this pid."""
+    """Return the owner annotation for the run whose ansible-playbook process has this PID."""
     return f"{_machine()}/{pid}"
 
 
 def abandoned(runs: Iterable[Mapping[str, Any]]) -> list[str]:
-    """The namespaces of runs that have expired, or whose process on this control node is gone."""
+    """Return the namespaces of runs that have expired, or whose process on this control node no longer exists."""
     return [run["namespace"] for run in runs if run["expired"] or _is_dead(run["owner"])]
 
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the cluster creates, schedules and starts a new pod on every node."""
+"""Check that the cluster creates, schedules and starts a new pod on every node."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ _COMPONENTS = {
 
 
 def not_tested(reason: str) -> Problem:
-    """The warning for a test that the cluster did not allow, in whole or in part."""
+    """Return the warning for a test that the cluster prevented, in whole or in part."""
     return warn(
         _TESTED,
         f"The workload test is incomplete: {reason}.",
@@ -64,14 +64,14 @@ def not_tested(reason: str) -> Problem:
 
 
 def without_pod(check: str, outcome: Outcome) -> Finding:
-    """The result of a check that needs a running test pod."""
+    """Return the result for a check that needs a running test pod, on a node that has none."""
     if outcome.state == states.DISABLED:
         return Skipped(check, f"{outcome.reason}.")
     return Unknown(check, "the workload test did not run on this node.")
 
 
 def evaluate(cluster: Cluster, workload: Workload) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its place, a host or the cluster."""
+    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
     by_state: dict[str, dict[str, str]] = {}
     for host, outcome in workload.nodes.items():
         by_state.setdefault(outcome.state, {})[host] = outcome.reason

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The control node's side of each step: what a host is asked, and what is kept of its answer.
+"""The control node's side of each workload test step: build the request for a host and process its response.
 
-The last probe step returns one self-contained record per host, so that records of several batches can be merged.
+The probe step returns one self-contained record per host, so that the records of several batches can be merged.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from ..deployed.shape import Added, Maybe, fits
 from . import runs, targets
 
 Result = Mapping[str, Any]
-# Runs a step of the module workload_agent on the task's host, with this request.
+# Runs a step of the workload_agent module on the task's host: (step name, request) -> result.
 Execute = Callable[[str, Mapping[str, Any]], Result]
 
 _POD = {
@@ -52,7 +52,7 @@ def _outcome(state: str, reason: str = "") -> dict[str, Any]:
 
 
 def why_failed(result: object) -> str:
-    """Why a task or a module returned no usable result."""
+    """Return the reason why a task or module produced no usable result."""
     said = (
         (result.get("module_stderr") or result.get("msg")) if isinstance(result, Mapping) else None
     )
@@ -68,14 +68,14 @@ def _found(result: Result, shape: object, on_error: str) -> Any:
 
 
 def _state_of(registered: Result, if_failed: str = states.INTERRUPTED) -> dict[str, Any]:
-    """The outcome of an earlier task, which may have timed out or lost its host."""
+    """Return the outcome of an earlier task, which may have timed out or found its host unreachable."""
     if "state" in registered:
         return _outcome(registered["state"], registered["reason"])
     return _outcome(if_failed, why_failed(registered))
 
 
 def create(plan: Result, execute: Execute) -> dict[str, Any]:
-    """Create the workload, and pair the nodes whose pods run."""
+    """Create the workload, and assign peers to the nodes whose test pods are running."""
     if plan.get("state") != states.RUNNING:
         return _state_of(plan, states.API_FAILED)
     keys = ("namespace", "owner", "lifetime", "patience", "hosts", "reference")
@@ -98,7 +98,7 @@ def create(plan: Result, execute: Execute) -> dict[str, Any]:
 
 
 def listen(host: str, plan: Result, workload: Result, execute: Execute) -> dict[str, Any]:
-    """Start the listener in the host's pod; or say why the host takes no part."""
+    """Start the listener in the host's test pod, or return why the host does not take part."""
     if host in plan.get("excluded", ()):
         return _outcome(states.SKIPPED, plan["excluded"][host])
     if workload.get("unreachable") and plan["reference"]:
@@ -124,7 +124,7 @@ def listen(host: str, plan: Result, workload: Result, execute: Execute) -> dict[
 def probe(
     host: str, plan: Result, workload: Result, listener: Result, reference: Result, execute: Execute
 ) -> dict[str, Any]:
-    """Run the host's probes and return its record. reference is the record of the plan's reference host, if any."""
+    """Run the host's probes and return its record. `reference` is the record of the plan's reference host, if any."""
     record = {
         **_state_of(listener),
         "fault": workload.get("fault", ""),
@@ -172,7 +172,7 @@ def probe(
 
 
 def delete(plan: Result, workload: Result, execute: Execute) -> str | None:
-    """Delete this run's workload and those of killed runs. Returns a warning if something remains."""
+    """Delete this run's workload and those of killed runs. Return a warning if the deletion fails."""
     if plan.get("state") != states.RUNNING:
         return None
     namespaces = [plan["namespace"], *runs.abandoned(workload.get("other_runs", ()))]

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which node probes what. Apart from the API servers' requests, a node's share does not grow with the cluster."""
+"""Choose each node's probes. Except on API server hosts, their number does not grow with the cluster."""
 
 from __future__ import annotations
 
@@ -29,7 +29,10 @@ Probe = dict[str, Any]
 
 
 def peers(hosts: Sequence[str], seed: str) -> dict[str, list[str]]:
-    """All pairs of a small cluster, else a ring. It is shuffled, so that it crosses zones and differs between runs."""
+    """Map each host to the hosts that it probes: all others in a small cluster, else its neighbours in a ring.
+
+    The ring is shuffled, so that it crosses zones and differs between runs.
+    """
     ring = random.Random(seed).sample(hosts, len(hosts))
     found: dict[str, list[str]] = {host: [] for host in hosts}
     for source, target in (
@@ -40,7 +43,7 @@ def peers(hosts: Sequence[str], seed: str) -> dict[str, list[str]]:
 
 
 def of_pod(host: str, plan: Mapping[str, Any], workload: Mapping[str, Any]) -> Iterator[Probe]:
-    """The probes of a host whose test pod runs."""
+    """Yield the probes for a host whose test pod is running."""
     pods, others = workload["pods"], workload["peers"][host]
     for peer in others:
         yield from _probes(
@@ -59,7 +62,7 @@ def of_pod(host: str, plan: Mapping[str, Any], workload: Mapping[str, Any]) -> I
 
 
 def of_api_server(workload: Mapping[str, Any]) -> Iterator[Probe]:
-    """A request to every kubelet: for the log of its test pod, or for its health if it has none."""
+    """Yield a probe of every kubelet, which requests its test pod's log, or its health if it has no test pod."""
     for host, pod in workload["pods"].items():
         if pod["node"]:
             yield {
@@ -82,7 +85,10 @@ def _probes(
 def _node_port(
     kind: str, target: str, plan: Mapping[str, Any], workload: Mapping[str, Any]
 ) -> Iterator[Probe]:
-    """Kubernetes requires NodePorts on workers only, and kube-proxy serves them only within nodePortAddresses."""
+    """Yield the NodePort probes of `target`.
+
+    Kubernetes requires NodePorts on workers only, and kube-proxy serves them only within nodePortAddresses.
+    """
     host = plan["hosts"][target]
     if not workload["node_port"] or not host["worker"]:
         return

@@ -27,7 +27,7 @@ _UDP = (kinds.LOSS, kinds.MTU, kinds.DNS_UDP)
 
 
 def evaluate(workload: Workload, check: str) -> Iterator[tuple[str, Finding]]:
-    """The findings of one check with their places. It has passed on a node of which nothing is said."""
+    """Yield (place, finding) pairs for one check. A node without a finding has passed."""
     covered: set[str] = set()
     affected: set[str] = set()
     for layer in (each for each in LAYERS if each.check == check):
@@ -66,7 +66,10 @@ def _failed(layer: Layer, probes: Iterable[Probe]) -> list[Probe]:
 
 
 def _is_denied(workload: Workload, layer: Layer) -> bool:
-    """A policy treats all test pods alike: if the same traffic works on one node, the policy is not the cause."""
+    """Return whether a network policy probably explains the layer's failures.
+
+    A policy treats all test pods alike: if the same traffic works on one node, the policy is not the cause.
+    """
     if not workload.policies or layer.check == KUBELET:
         return False
 
@@ -77,7 +80,7 @@ def _is_denied(workload: Workload, layer: Layer) -> bool:
         return bool(relevant) and all(each.failed == each.attempts for each in relevant)
 
     between_pods = next(each for each in LAYERS if each.check == NETWORK)
-    # No policy filters by size.
+    # A network policy cannot filter by packet size.
     by_size = layer.kinds[0] in (kinds.MTU, kinds.STREAM)
     return nothing_passes(between_pods) or (not by_size and nothing_passes(layer))
 

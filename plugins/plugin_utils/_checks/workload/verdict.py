@@ -24,7 +24,7 @@ _IDS = {check.id for check in (*startup.CHECKS, *layers.CHECKS)}
 
 
 def summary(workload: Workload, places: Iterable[Judged]) -> dict[str, Any]:
-    """status is passed, failed, incomplete or not_run; failed_probes counts from each node to each of its peers."""
+    """Return the status (passed, failed, incomplete or not_run), its text, and failed probe counts by node pair."""
     matrix: dict[str, dict[str, int]] = {}
     for each in workload.probes:
         if each.kind in _BETWEEN_PODS:
