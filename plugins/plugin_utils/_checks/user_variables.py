@@ -51,7 +51,10 @@ def unknown(hostvars: Mapping[str, Iterable[str]], extra: Mapping[str, Any]) -> 
             found.setdefault(name, []).append(host)
     return [
         *_left_over(extra),
-        *(f"{name}{_where(hosts, len(hostvars))}: {_cure(name)}" for name, hosts in found.items()),
+        *(
+            f"{name}{_where(hosts, len(hostvars))}: {_advice(name)}"
+            for name, hosts in found.items()
+        ),
     ]
 
 
@@ -98,7 +101,7 @@ def _where(hosts: list[str], everywhere: int) -> str:
     return f" (of {some(hosts)})"
 
 
-def _cure(name: str) -> str:
+def _advice(name: str) -> str:
     hint = did_you_mean(name, sorted(KNOWN))
     return (
         f"this is not a k8n.cluster variable{hint}"

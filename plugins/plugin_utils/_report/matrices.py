@@ -14,7 +14,7 @@ from collections.abc import Iterable, Mapping
 from .model import Known, Matrix
 
 # The most hosts that fit in a readable matrix. With more, only the control plane and etcd hosts are shown.
-_AT_A_GLANCE = 16
+_MAX_HOSTS = 16
 _CORE = {"control plane", "etcd"}
 
 
@@ -39,7 +39,7 @@ def _pod_traffic(workload: object, known: Mapping[str, Known]) -> Iterable[Matri
     paths.sort(key=lambda path: -failed[path[0]][path[1]])
     nodes = list(dict.fromkeys(node for path in paths for node in path))
     # In a run with --limit, the reference host is not in `known`, so the probed nodes are added.
-    shown = {name: Known() for name in (*known, *nodes) if name in nodes[:_AT_A_GLANCE]}
+    shown = {name: Known() for name in (*known, *nodes) if name in nodes[:_MAX_HOSTS]}
     part = f" ({len(shown)} of {len(nodes)} nodes)" if len(shown) < len(nodes) else ""
     return _matrix(f"Failed pod-to-pod probes{part}", "", failed, shown)
 
@@ -60,7 +60,7 @@ def _matrix(
         return
     measured = {*values_of, *(target for targets in values_of.values() for target in targets)}
     names = tuple(name for name in known if name in measured)
-    if len(names) > _AT_A_GLANCE:
+    if len(names) > _MAX_HOSTS:
         names = tuple(name for name in names if _CORE & set(known[name].roles))
     if len(names) > 1:
         values = tuple(

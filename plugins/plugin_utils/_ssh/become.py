@@ -71,7 +71,7 @@ def sudo_way(
     password = active.get_option("become_pass")
     command = [
         *shlex.split(active.get_option("become_exe") or "sudo"),
-        *_may_ask(shlex.split(active.get_option("become_flags") or "")),
+        *_interactive_flags(shlex.split(active.get_option("become_flags") or "")),
     ]
     return Way(str(password) if password not in (None, "") else None, command)
 
@@ -94,7 +94,7 @@ def become_plugin(
     return plugin
 
 
-def _may_ask(flags: Sequence[str]) -> Iterator[str]:
+def _interactive_flags(flags: Sequence[str]) -> Iterator[str]:
     """Yield the sudo flags without -n (--non-interactive), which Ansible also removes if it has a password."""
     for flag in flags:
         if flag.startswith("--"):

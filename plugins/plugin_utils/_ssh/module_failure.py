@@ -31,7 +31,7 @@ _NO_PYTHON = re.compile(
 # ansible-core's own messages, and the SyntaxError of a Python that is too old to parse ansible-core.
 _OLD_PYTHON = re.compile(r"requires a minimum of Python|Ansible requires Python|^SyntaxError: ")
 # Python's errors if Ansible has no directory or disk space to unpack a module.
-_NO_ROOM = re.compile(r"No usable temporary directory|No space left on device")
+_NO_SPACE = re.compile(r"No usable temporary directory|No space left on device")
 _NO_TMPDIR = "Failed to create temporary directory"
 _TMPDIR_RESULT = re.compile(r"exited with result \d+.*", re.DOTALL)
 
@@ -54,7 +54,7 @@ def module_failure(result: Mapping[str, Any], host: str = "all") -> Problem:
         return _python(f"This host's Python is too old for this Ansible: {old.rstrip('.')}.")
     said = next((line for line in map(one_line, streams) if line), "they produce no output")
     message = f"Ansible's modules do not run on this host: {said}."
-    if _NO_ROOM.search(said):
+    if _NO_SPACE.search(said):
         return block(
             "probe_failed",
             message,

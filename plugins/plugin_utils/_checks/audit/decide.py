@@ -133,7 +133,7 @@ def decide(gates: Iterable[Gate], waivers: Iterable[Waiver], told: Told | None =
         # Preflight's findings count too. If preflight did not run, a waiver of a preflight check may still be needed.
         known = told is not None or not any(map(_is_ours, named))
         silent = not any(gate["state"] in (FAILS, UNKNOWN) for gate in named)
-        if named and known and silent and waiver.check not in found and not _is_lasting(waiver):
+        if named and known and silent and waiver.check not in found and not _is_permanent(waiver):
             decision.idle.append(waiver)
     return decision
 
@@ -180,7 +180,7 @@ def _names(waiver: Waiver, gate: Gate) -> bool:
     return waiver.check in (gate["id"], gate["alias"])
 
 
-def _is_lasting(waiver: Waiver) -> bool:
+def _is_permanent(waiver: Waiver) -> bool:
     """Return whether the waiver is a permanent setting (allow_even_etcd or k8n_checks), never reported as unneeded."""
     return waiver is BY_INVENTORY or waiver.hosts is not None
 

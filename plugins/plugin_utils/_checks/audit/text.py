@@ -64,7 +64,7 @@ def audit(
     if waivable and not decision.unseen:
         lines += [
             "",
-            waivers_to_write([*(gate for gate, _waiver in decision.accepted), *waivable]),
+            waiver_hint([*(gate for gate, _waiver in decision.accepted), *waivable]),
         ]
     return "\n".join(lines)
 
@@ -75,7 +75,7 @@ def accepted(waiver: Waiver) -> str:
     return f"{waiver.source}{until}: {waiver.reason or 'no reason given'}"
 
 
-def waivers_to_write(gates: Iterable[Gate]) -> str:
+def waiver_hint(gates: Iterable[Gate]) -> str:
     """Return a hint with the -e argument that waives exactly these checks for one run."""
     ids = json.dumps({"k8n_waivers": list(dict.fromkeys(map(name, gates)))})
     return f"  To waive these checks for this run only:  -e '{ids}'"

@@ -153,7 +153,7 @@ class _Run:
     async def _start(self, name: str) -> None:
         """From nothing to listeners on the host, with its clock on the way."""
         async with self._starts:
-            with _losing(self.found.lost, name):
+            with _recording_loss(self.found.lost, name):
                 try:
                     await asyncio.wait_for(self._open(name), self._timeout)
                 except asyncio.TimeoutError as exc:
@@ -217,7 +217,7 @@ class _Run:
         # Allow twice the connection timeout, because the agent retries ports that do not respond.
         bound = _PROBE_SECONDS + 2 * (1 + sum(counts) // _AT_A_TIME) * _CONNECT_SECONDS
         bound += sum(1 for each, _ports in asked if "samples" in each) * _CONNECT_SECONDS
-        with _losing(self.found.lost, source):
+        with _recording_loss(self.found.lost, source):
             found = answers.probed(await self._agents[source].ask(command, bound), counts)
             for target, (_each, ports), each in zip(targets, asked, found, strict=True):
                 pair = (source, target)
@@ -266,7 +266,7 @@ def _batch(hubs: int) -> int:
 
 
 @contextlib.contextmanager
-def _losing(lost: dict[str, str], name: str) -> Iterator[None]:
+def _recording_loss(lost: dict[str, str], name: str) -> Iterator[None]:
     """Record the host as lost if the block raises, so that the other hosts are still measured."""
     try:
         yield

@@ -218,11 +218,11 @@ def _section(
     return warn(
         "config_section_unknown",
         f"{path}: no installed plugin uses the section [{section}], so its keys have no effect ({keys}).",
-        _emptied(section, unknown, entries, lines),
+        _section_fix(section, unknown, entries, lines),
     )
 
 
-def _emptied(
+def _section_fix(
     section: str,
     unknown: list[Setting],
     entries: list[Known],

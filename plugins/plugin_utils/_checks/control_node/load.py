@@ -61,7 +61,7 @@ def check(
         return []
     # Ansible uses at most one worker per host.
     workers = min(int(forks.value), len(probes))
-    serves = _serves(len(probes), machine)
+    serves = _recommended_forks(len(probes), machine)
     return [
         *isolated(
             ("forks_low", "forks_high"), _forks, len(probes), workers, forks, machine, serves
@@ -81,7 +81,7 @@ def check(
     ]
 
 
-def _serves(hosts: int, machine: Machine) -> int:
+def _recommended_forks(hosts: int, machine: Machine) -> int:
     """Return the recommended number of forks, capped by the available memory and the open file limit."""
     wanted = settings.forks(hosts, machine.cores, machine.memory_mb)
     bounds = (_by_memory(machine), _by_files(machine.open_files))
@@ -219,7 +219,7 @@ def _sessions(
             [prepare(f"prepare_sshd_max_sessions={workers}")],
         )
     elif unknown:
-        yield Unknown("sshd_max_sessions", _untold(unknown))
+        yield Unknown("sshd_max_sessions", _unknown_limits(unknown))
 
 
 def _startups(
@@ -243,7 +243,7 @@ def _startups(
             [prepare(f"prepare_sshd_max_startups={workers * 2}:30:{workers * 4}")],
         )
     elif unknown:
-        yield Unknown("sshd_max_startups", _untold(unknown))
+        yield Unknown("sshd_max_startups", _unknown_limits(unknown))
 
 
 def _below(
@@ -258,7 +258,7 @@ def _below(
     )
 
 
-def _untold(hosts: Collection[str]) -> str:
+def _unknown_limits(hosts: Collection[str]) -> str:
     return f"The sshd limits on {some(hosts)} are unknown, because only root can read them."
 
 

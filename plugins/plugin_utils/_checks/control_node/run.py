@@ -47,11 +47,11 @@ def check_callbacks(
                 "callback_missing",
                 f"callbacks_enabled ({names.said}) includes {name}, which is not installed: Ansible continues "
                 "without it.",
-                _callback_cure(full_name, names, python),
+                _callback_fix(full_name, names, python),
             )
 
 
-def _callback_cure(full_name: str, names: Value, python: str) -> str:
+def _callback_fix(full_name: str, names: Value, python: str) -> str:
     collection, _dot, name = full_name.rpartition(".")
     if name == "ara_default":
         return Fix(

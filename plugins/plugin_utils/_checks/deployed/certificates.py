@@ -94,7 +94,7 @@ _FIXES = {
 
 
 @dataclass(frozen=True)
-class Ending:
+class Expiry:
     """A group of expired or soon-expiring certificates from one issuer on one host, with its message."""
 
     maker: str
@@ -111,7 +111,7 @@ class Ending:
         return self.ended and self.maker != KUBELET
 
 
-def ending(cluster: Cluster, host: str) -> list[Ending]:
+def ending(cluster: Cluster, host: str) -> list[Expiry]:
     """Return the host's expiring certificates, grouped by issuer and by whether they have already expired.
 
     An expired kubelet client certificate, which locks the kubelet out, is grouped under CLIENT.
@@ -125,7 +125,7 @@ def ending(cluster: Cluster, host: str) -> list[Ending]:
             found.setdefault((by, ended), []).append(_end(each))
     when = {True: "have expired", False: f"expire within {days:g} days"}
     return [
-        Ending(by, ended, f"Certificates {when[ended]}: {listed(ends)}.")
+        Expiry(by, ended, f"Certificates {when[ended]}: {listed(ends)}.")
         for (by, ended), ends in found.items()
     ]
 

@@ -45,7 +45,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     for host in cluster.kubelets:
         part = cluster.part(host, "dns")
         if part is not None:
-            for finding in isolated(_ID, _answers, part, _is_made(cluster, host)):
+            for finding in isolated(_ID, _answers, part, _is_managed(cluster, host)):
                 yield host, finding
         elif host in cluster.found:
             yield (
@@ -59,7 +59,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
             yield host, Unknown(_ID, cluster.why_unseen(host))
 
 
-def _is_made(cluster: Cluster, host: str) -> bool:
+def _is_managed(cluster: Cluster, host: str) -> bool:
     """Return whether Kubespray installs the cluster DNS, according to the host's dns_mode."""
     return cluster.hosts[host].variables.get("dns_mode") not in _NOT_MADE
 
@@ -78,7 +78,7 @@ def _down(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
             CLUSTER,
             Skipped(_DOWN, "the kubelets are configured without cluster DNS (dns_mode)."),
         )
-    elif not all(_is_made(cluster, host) for host in cluster.control_plane):
+    elif not all(_is_managed(cluster, host) for host in cluster.control_plane):
         yield CLUSTER, Skipped(_DOWN, "with this dns_mode Kubespray does not install CoreDNS.")
     elif deployments and not any(each["replicas"] for each in deployments):
         name = word(deployments[0]["name"])

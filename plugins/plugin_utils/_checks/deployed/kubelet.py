@@ -180,7 +180,7 @@ def _range(part: Mapping[str, Any], node: Node | None) -> Iterator[Finding]:
         yield Unknown(_RANGE, "the node's pod CIDR is unknown.")
         return
     wanted = [found for text in node.pod_ranges if (found := _network(text)) is not None]
-    other = [each for each in part["ranges"] if _is_another(each["address"], wanted)]
+    other = [each for each in part["ranges"] if _is_outside(each["address"], wanted)]
     if other:
         # Remove flannel's subnet file too, or a new pod gets the old CIDR before flannel has restarted.
         remove = dict.fromkeys(
@@ -213,7 +213,7 @@ def _flannel(part: Mapping[str, Any], node: Node | None) -> Iterator[Finding]:
         )
 
 
-def _is_another(address: str, wanted: list[Any]) -> bool:
+def _is_outside(address: str, wanted: list[Any]) -> bool:
     """Return whether `address` is outside all `wanted` networks of the same IP version."""
     network = _network(address)
     same = [each for each in wanted if network is not None and each.version == network.version]

@@ -46,7 +46,12 @@ _TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
 # How many minor releases a kubelet may lag behind the API server (kubernetes.io/releases/version-skew-policy).
 _OLDER_MINORS = 3
 # Taints that Kubernetes and CNI plugins add and remove automatically.
-_OF_ITSELF = ("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/", "node.cilium.io/", _TAINT)
+_AUTOMATIC_TAINTS = (
+    "node.kubernetes.io/",
+    "node.cloudprovider.kubernetes.io/",
+    "node.cilium.io/",
+    _TAINT,
+)
 # Kubespray's node-taint role sets this taint on nvidia_gpu_nodes.
 _OF_KUBESPRAY = ("nvidia.com/gpu:NoSchedule",)
 _UNINITIALIZED = "node.cloudprovider.kubernetes.io/uninitialized:NoSchedule"
@@ -79,7 +84,7 @@ _REGISTER = Fix(
     "CIDR.",
     [restart("kubelet")],
 )
-_TO_ITS_END = "Finish the upgrade with Kubespray's playbook upgrade_cluster."
+_FINISH_UPGRADE = "Finish the upgrade with Kubespray's playbook upgrade_cluster."
 _RUN_AGAIN = Fix(
     "Deploy again, and check the output of Kubespray's role kubernetes/kubeadm for this host.",
     [playbook("deploy")],
@@ -153,7 +158,7 @@ def _closed(cluster: Cluster, host: str, node: Node) -> Iterator[Finding]:
         taint
         for taint in node.taints
         if taint.rpartition(":")[2] in _KEEPS_AWAY
-        and not taint.startswith(_OF_ITSELF)
+        and not taint.startswith(_AUTOMATIC_TAINTS)
         and taint not in known
     ]
     if strange:
@@ -236,14 +241,14 @@ def _skew(cluster: Cluster, node: Node) -> Iterator[Finding]:
             "version_skew",
             f"The kubelet version is {node.version}, but the oldest API server is {oldest[0]}.{oldest[1]}: this skew "
             "is supported, but the upgrade is incomplete.",
-            _TO_ITS_END,
+            _FINISH_UPGRADE,
         )
     elif node.version not in (whole := control_plane.releases(cluster)):
         yield warn(
             "version_skew",
             f"The kubelet version is {node.version}, but the control plane runs {listed(whole)}: an upgrade skipped "
             "this host, or its kubelet was replaced manually.",
-            _TO_ITS_END,
+            _FINISH_UPGRADE,
         )
 
 
