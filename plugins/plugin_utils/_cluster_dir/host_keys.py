@@ -44,7 +44,7 @@ _AT_ONCE = 32
 _THROUGH_JUMP_AT_ONCE = 4
 _NAMED = 5
 # The length limit for a scan's error text, which comes from an untrusted peer.
-_LONGEST_SAID = 100
+_MAX_ERROR_LENGTH = 100
 _HEADER = (
     "# SSH host keys of the cluster. With this directory's ansible.cfg, ssh trusts no others. k8n.cluster.init only "
     "adds\n"
@@ -218,8 +218,8 @@ def _scan(target: Target, command: Run) -> tuple[list[Key], str]:
         argv = ["ssh", *options, "--", target.jump, shlex.join(argv)]
     output, complaint = command(argv, _HOST_SECONDS)
     found = [key for key in keys(output) if key.kind in KINDS]
-    said = [line for line in complaint.splitlines() if line.strip() and not line.startswith("#")]
-    why = printable(said[0].strip(), _LONGEST_SAID) if said else ""
+    errors = [line for line in complaint.splitlines() if line.strip() and not line.startswith("#")]
+    why = printable(errors[0].strip(), _MAX_ERROR_LENGTH) if errors else ""
     by = f"{target.jump} says: " if target.jump and why else ""
     return found, f"{by}{why}" or f"no answer within {_CONNECT_SECONDS} s"
 

@@ -30,7 +30,7 @@ def _is_ours(inventory: Path, last: record.Record) -> bool:
 def of_inventory(
     inventory: Path,
     entries: Sequence[Any] | None,
-    wished: Mapping[str, Any],
+    requested: Mapping[str, Any],
     last: record.Record,
     overwrite: Collection[str] = (),
 ) -> dict[str, Any]:
@@ -39,17 +39,17 @@ def of_inventory(
     Raises InitError if options are requested but the inventory will not be rewritten: `entries` is empty, or the user
     has edited the file.
     """
-    found = wishes.options(wished)
+    found = wishes.options(requested)
     there = inventory.is_file()
     users = is_users(inventory, last, overwrite)
     if found and there and (users or not entries):
-        names = ", ".join(wishes.VARIABLES[name] for name in wished)
-        cure = (
+        names = ", ".join(wishes.VARIABLES[name] for name in requested)
+        fix = (
             f"give {nodes.VARIABLE} as well, or set it in {nodes.FILE}, which already exists and takes precedence"
             if not users
             else f"set it in {nodes.FILE}, which you have edited and which takes precedence"
         )
-        raise InitError(f"{names}: {cure}.")
+        raise InitError(f"{names}: {fix}.")
     ours = there and _is_ours(inventory, last)
     text = inventory.read_text(encoding="utf-8", errors="replace") if ours else ""
     return wishes.merged(wishes.kept(text), found)

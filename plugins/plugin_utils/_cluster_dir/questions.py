@@ -28,7 +28,7 @@ Ask = Callable[[str], "str | None"]
 Agreed = Callable[[str, bool], "bool | None"]
 
 
-def open_ones(given: Mapping[str, Any]) -> list[str]:
+def not_given(given: Mapping[str, Any]) -> list[str]:
     """Return the names of the options that were not given."""
     return [name for name in _QUESTIONS if name not in given]
 
@@ -51,7 +51,7 @@ def answers(
     given: Mapping[str, Any], ask: Ask, agreed: Agreed, say: Callable[[str], None]
 ) -> dict[str, Any]:
     """Return `given` plus the user's answers. Without a terminal, or if the defaults are accepted, add nothing."""
-    names = open_ones(given)
+    names = not_given(given)
     found = dict(given)
     if not names or agreed(first(names), True) is not False:
         return found

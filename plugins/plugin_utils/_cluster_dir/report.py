@@ -96,7 +96,9 @@ def variables(
         return ""
     lines = []
     if uses:
-        rows = [(use.name, f"{use.file}:{use.line}", _fate(removed[use.name])) for use in uses]
+        rows = [
+            (use.name, f"{use.file}:{use.line}", _removal_note(removed[use.name])) for use in uses
+        ]
         lines += [
             "VARIABLES that are set here and that Kubespray no longer reads:",
             "",
@@ -118,7 +120,7 @@ def variables(
     return "\n".join(lines).lstrip("\n")
 
 
-def _fate(removed: Mapping[str, Any]) -> str:
+def _removal_note(removed: Mapping[str, Any]) -> str:
     guesses = removed["guesses"]
     gone = f"removed in {removed['gone_in']}"
     return f"{gone}; possibly renamed to {' or '.join(guesses)}" if guesses else gone

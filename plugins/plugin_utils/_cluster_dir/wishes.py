@@ -39,11 +39,11 @@ def given(values: Mapping[str, Any]) -> dict[str, Any]:
     return {name: value for name, value in values.items() if value not in (None, "", [], {})}
 
 
-def sound(wishes: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
+def sound(requested: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
     """Split the options into valid ones and errors, so that one run reports every error."""
     found: dict[str, Any] = {}
     mistakes: list[str] = []
-    for name, value in wishes.items():
+    for name, value in requested.items():
         try:
             options({name: value})
             found[name] = value
@@ -52,12 +52,12 @@ def sound(wishes: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
     return found, mistakes
 
 
-def options(wishes: Mapping[str, Any]) -> dict[str, Any]:
+def options(requested: Mapping[str, Any]) -> dict[str, Any]:
     """Convert the values to ip_list options. Raises InitError with all format errors; ip_list checks the rest."""
     mistakes: list[str] = []
     found: dict[str, Any] = {}
     variables: dict[str, Any] = {}
-    for name, value in wishes.items():
+    for name, value in requested.items():
         try:
             bounded(value)
             if name == "user":

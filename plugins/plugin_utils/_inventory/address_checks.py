@@ -70,7 +70,7 @@ def locate(nodes: Sequence[Node], zones: Zones, mistakes: Mistakes) -> list[str]
                     continue
                 # The default /24 or /64 zones are only a guess. A range that crosses their boundary shows that the
                 # subnet is larger.
-                if zones.given or not _goes_on(nodes, number, address == around.network[0]):
+                if zones.given or not _range_continues(nodes, number, address == around.network[0]):
                     edges.add(node.place, _edge(address, around, zones.given))
     if zones.valid:
         outside.report()
@@ -78,7 +78,7 @@ def locate(nodes: Sequence[Node], zones: Zones, mistakes: Mistakes) -> list[str]
     return names
 
 
-def _goes_on(nodes: Sequence[Node], number: int, before: bool) -> bool:
+def _range_continues(nodes: Sequence[Node], number: int, before: bool) -> bool:
     """Return whether the previous node (if `before`) or the next node comes from the same list entry."""
     other = number - 1 if before else number + 1
     return 0 <= other < len(nodes) and nodes[other].place == nodes[number].place

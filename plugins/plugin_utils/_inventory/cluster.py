@@ -77,13 +77,15 @@ def build_cluster(
     if deployed and kept and complete:
         given_options = {key for key, value in written.items() if value is not None}
         options = sticky.settle(options, given_options, deployed, hosts, mistakes)
-    wishes = (
-        _read_wishes(options, directory, kept, excluded, even_waived, mistakes) if kept else None
+    request = (
+        _read_role_request(options, directory, kept, excluded, even_waived, mistakes)
+        if kept
+        else None
     )
     roles = None
     # If an invalid entry was dropped from the list, a "too few hosts" error would be misleading.
-    if complete and kept and _counts_fit(options, len(kept), mistakes) and wishes is not None:
-        roles = choose_roles(wishes, zone_names, mistakes)
+    if complete and kept and _counts_fit(options, len(kept), mistakes) and request is not None:
+        roles = choose_roles(request, zone_names, mistakes)
     names = _name_hosts(hosts, zone_names, roles, naming, doubled, mistakes)
     if deployed and roles is not None:
         sticky.check_names(deployed, hosts, names, mistakes)
@@ -133,7 +135,7 @@ def _possible_names(node: Node, naming: Naming | None, zones: Zones) -> Iterable
     return {naming.name(node, role, zone.name) for role in roles}
 
 
-def _read_wishes(
+def _read_role_request(
     options: Options,
     directory: Directory,
     kept: Sequence[int],
@@ -159,12 +161,14 @@ def _read_wishes(
     if members is not None and not options.allow_even_etcd and len(mistakes) == before_etcd:
         check_even(members, len(kept), even_waived, mistakes)
     listed_workers = hosts_of(workers, "workers")
-    heads = control_plane if isinstance(control_plane, int) else listed_control_plane
-    if heads is None or len(mistakes) > before:
+    requested_control_plane = (
+        control_plane if isinstance(control_plane, int) else listed_control_plane
+    )
+    if requested_control_plane is None or len(mistakes) > before:
         return None
     auto = options.layout == "auto"
     return Wishes(
-        control_plane=heads,
+        control_plane=requested_control_plane,
         etcd=members,
         etcd_placement=options.etcd_placement,
         workers=workers if isinstance(workers, str) else listed_workers,

@@ -118,13 +118,13 @@ def of_groups(groups: Mapping[str, Sequence[str]], addresses: Mapping[str, str])
 
     control_plane, etcd = members(CONTROL_PLANE), members(ETCD)
     workers = set(groups.get("kube_node", ()))
-    heads, data = ({member.name for member in each} for each in (control_plane, etcd))
-    every = workers | heads | data
+    control_names, data = ({member.name for member in each} for each in (control_plane, etcd))
+    every = workers | control_names | data
     choices = {
         "all": every,
-        "exclude_control_plane": every - heads,
+        "exclude_control_plane": every - control_names,
         "exclude_etcd": every - data,
-        "exclude_both": every - heads - data,
+        "exclude_both": every - control_names - data,
     }
     choice = next((name for name in WORKERS if choices[name] == workers), None)
     # Skip k8s_cluster, which only repeats the hosts of the other groups.

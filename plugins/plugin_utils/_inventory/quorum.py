@@ -199,13 +199,13 @@ def _place(
     control_plane: Collection[str],
 ) -> list[str]:
     """Choose `count` hosts, with at most `most` per zone. Current members come first and keep their order."""
-    present, heads = set(members), set(control_plane)
+    present, control_hosts = set(members), set(control_plane)
     others = [host for host in zones if host not in present]
     classes = (
-        [host for host in members if host in heads],
-        [host for host in members if host not in heads],
-        [host for host in others if host in heads],
-        [host for host in others if host not in heads],
+        [host for host in members if host in control_hosts],
+        [host for host in members if host not in control_hosts],
+        [host for host in others if host in control_hosts],
+        [host for host in others if host not in control_hosts],
     )
     held: Counter[str] = Counter()
     chosen: list[str] = []

@@ -68,49 +68,49 @@ def check_even(
         mistakes.add("etcd", explain_even(members, total, isinstance(etcd, list)))
 
 
-def choose_roles(wishes: Wishes, zones: Sequence[str], mistakes: Mistakes) -> Roles | None:
+def choose_roles(request: Wishes, zones: Sequence[str], mistakes: Mistakes) -> Roles | None:
     """Assign roles to the hosts. `zones` has each host's zone in list order. Return None after an error.
 
     The counts must have passed check_counts.
     """
     before = len(mistakes)
     total = len(zones)
-    dedicated = _reached(wishes.dedicated_etcd_from, total)
+    dedicated = _reached(request.dedicated_etcd_from, total)
     if dedicated:
-        _check_room(wishes, total, mistakes)
+        _check_enough_hosts(request, total, mistakes)
     if len(mistakes) > before:
         return None
-    etcd, settled = _choose_etcd(wishes, zones, dedicated)
-    if isinstance(wishes.control_plane, list):
-        control_plane = wishes.control_plane
+    etcd, settled = _choose_etcd(request, zones, dedicated)
+    if isinstance(request.control_plane, list):
+        control_plane = request.control_plane
     else:
         taken = set(etcd) if dedicated else set()
         control_plane = [host for host in range(total) if host not in taken]
-        control_plane = control_plane[: wishes.control_plane]
-    workers = _choose_workers(wishes, total, control_plane, etcd)
+        control_plane = control_plane[: request.control_plane]
+    workers = _choose_workers(request, total, control_plane, etcd)
     if not workers:
         mistakes.add(
             "workers",
-            f"{wishes.workers or 'layout: auto'} leaves no worker among"
+            f"{request.workers or 'layout: auto'} leaves no worker among"
             f" {total} {'host' if total == 1 else 'hosts'}; add nodes or write workers: all",
         )
         return None
     busy = {*control_plane, *workers}
     reflectors = [host for host in etcd if host not in busy] if dedicated else []
-    return Roles(control_plane, etcd, workers, reflectors, settled, _find_loose(wishes, dedicated))
+    return Roles(control_plane, etcd, workers, reflectors, settled, _find_loose(request, dedicated))
 
 
 def _reached(threshold: int | None, total: int) -> bool:
     return threshold is not None and total >= threshold
 
 
-def _find_loose(wishes: Wishes, dedicated: bool) -> tuple[str, ...]:
-    if dedicated or wishes.dedicated_etcd_from is None:
+def _find_loose(request: Wishes, dedicated: bool) -> tuple[str, ...]:
+    if dedicated or request.dedicated_etcd_from is None:
         return ()
     counted = {
-        "control_plane": not isinstance(wishes.control_plane, list),
-        "etcd": not isinstance(wishes.etcd, list),
-        "workers": wishes.workers is None,
+        "control_plane": not isinstance(request.control_plane, list),
+        "etcd": not isinstance(request.etcd, list),
+        "workers": request.workers is None,
     }
     loose = tuple(option for option, is_loose in counted.items() if is_loose)
     # If only etcd is a count, etcd_settled tells whether it can change. If only workers is unset, the members stay and
@@ -118,11 +118,11 @@ def _find_loose(wishes: Wishes, dedicated: bool) -> tuple[str, ...]:
     return () if loose in (("etcd",), ("workers",)) else loose
 
 
-def _etcd_count(wishes: Wishes, total: int) -> int:
-    if isinstance(wishes.etcd, list):
-        return len(wishes.etcd)
-    if wishes.etcd is not None:
-        return wishes.etcd
+def _etcd_count(request: Wishes, total: int) -> int:
+    if isinstance(request.etcd, list):
+        return len(request.etcd)
+    if request.etcd is not None:
+        return request.etcd
     return DEFAULT_ETCD if total >= DEFAULT_ETCD else 1
 
 
@@ -134,44 +134,44 @@ def _too_many(wanted: int, what: str, option: str, total: int, fits: int) -> str
     )
 
 
-def _check_room(wishes: Wishes, total: int, mistakes: Mistakes) -> None:
+def _check_enough_hosts(request: Wishes, total: int, mistakes: Mistakes) -> None:
     """Report an error if there are too few hosts for both a dedicated etcd and the control plane."""
-    control_plane = wishes.control_plane
-    if isinstance(control_plane, list) and isinstance(wishes.etcd, list):
+    control_plane = request.control_plane
+    if isinstance(control_plane, list) and isinstance(request.etcd, list):
         return
     count = len(control_plane) if isinstance(control_plane, list) else control_plane
-    members = _etcd_count(wishes, total)
+    members = _etcd_count(request, total)
     if members + count > total:
         mistakes.add(
             "layout",
             f"auto needs separate hosts for etcd ({members}) and the control plane ({count}) because "
-            f"dedicated_etcd_from is {wishes.dedicated_etcd_from}, but the list has only"
+            f"dedicated_etcd_from is {request.dedicated_etcd_from}, but the list has only"
             f" {total}; add nodes, raise dedicated_etcd_from or write layout: stacked",
         )
 
 
-def _choose_etcd(wishes: Wishes, zones: Sequence[str], dedicated: bool) -> tuple[list[int], bool]:
+def _choose_etcd(request: Wishes, zones: Sequence[str], dedicated: bool) -> tuple[list[int], bool]:
     """Return the etcd members in group order, and whether they stay the same if hosts are appended."""
-    if isinstance(wishes.etcd, list):
-        return wishes.etcd, True
-    count = _etcd_count(wishes, len(zones))
-    members, settled = _pick(wishes, zones, count, dedicated)
-    if settled and not dedicated and wishes.dedicated_etcd_from is not None:
+    if isinstance(request.etcd, list):
+        return request.etcd, True
+    count = _etcd_count(request, len(zones))
+    members, settled = _pick(request, zones, count, dedicated)
+    if settled and not dedicated and request.dedicated_etcd_from is not None:
         # The list may grow to the size where the layout changes.
-        settled = _pick(wishes, zones, count, True)[0] == members
+        settled = _pick(request, zones, count, True)[0] == members
     return members, settled
 
 
 def _pick(
-    wishes: Wishes, zones: Sequence[str], count: int, dedicated: bool
+    request: Wishes, zones: Sequence[str], count: int, dedicated: bool
 ) -> tuple[list[int], bool]:
-    listed = wishes.control_plane if isinstance(wishes.control_plane, list) else []
+    listed = request.control_plane if isinstance(request.control_plane, list) else []
     first = listed[0] if listed else 0
     barred = set(listed) if dedicated else set()
     hosts = [host for host in range(len(zones)) if host not in barred]
-    if wishes.etcd_placement == "near_control_plane":
+    if request.etcd_placement == "near_control_plane":
         ranks, later = _rank_near(hosts, zones, first)
-    elif wishes.etcd_placement == "spread":
+    elif request.etcd_placement == "spread":
         ranks, later = _rank_spread(hosts, zones)
     else:
         ranks, later = [(0, host) for host in hosts], []
@@ -205,17 +205,17 @@ def _rank_spread(hosts: Sequence[int], zones: Sequence[str]) -> tuple[list[_Rank
 
 
 def _choose_workers(
-    wishes: Wishes, total: int, control_plane: Sequence[int], etcd: Sequence[int]
+    request: Wishes, total: int, control_plane: Sequence[int], etcd: Sequence[int]
 ) -> list[int]:
-    if isinstance(wishes.workers, list):
-        return wishes.workers
+    if isinstance(request.workers, list):
+        return request.workers
     left_out: set[int] = set()
-    if wishes.workers in ("exclude_control_plane", "exclude_both") or (
-        wishes.workers is None and _reached(wishes.dedicated_control_plane_from, total)
+    if request.workers in ("exclude_control_plane", "exclude_both") or (
+        request.workers is None and _reached(request.dedicated_control_plane_from, total)
     ):
         left_out.update(control_plane)
-    if wishes.workers in ("exclude_etcd", "exclude_both") or (
-        wishes.workers is None and _reached(wishes.dedicated_etcd_from, total)
+    if request.workers in ("exclude_etcd", "exclude_both") or (
+        request.workers is None and _reached(request.dedicated_etcd_from, total)
     ):
         left_out.update(etcd)
     return [host for host in range(total) if host not in left_out]

@@ -38,7 +38,7 @@ def split(hosts: Sequence[str], size: int) -> list[list[str]]:
 
 def plan(
     hosts: Sequence[str],
-    heads: Collection[str],
+    core_hosts: Collection[str],
     zone_of: Mapping[str, str],
     size: int,
     interrupts: bool,
@@ -48,19 +48,19 @@ def plan(
     Each zone's workers are spread evenly over the batches. If `interrupts` is true, each control plane or etcd host
     gets its own batch, because etcd loses quorum if two of three members are down.
     """
-    first = [host for host in hosts if host in heads]
+    first = [host for host in hosts if host in core_hosts]
     # split() assigns hosts round-robin, so sorting by zone spreads each zone over the batches.
-    workers = sorted((host for host in hosts if host not in heads), key=zone_of.__getitem__)
+    workers = sorted((host for host in hosts if host not in core_hosts), key=zone_of.__getitem__)
     return [*filter(None, [*split(first, 1 if interrupts else size), *split(workers, size)])]
 
 
 def lines(
-    batches: Sequence[Sequence[str]], heads: Collection[str], zone_of: Mapping[str, str]
+    batches: Sequence[Sequence[str]], core_hosts: Collection[str], zone_of: Mapping[str, str]
 ) -> list[str]:
     """The batches as a table."""
     rows = []
     for number, hosts in enumerate(batches, 1):
-        what = "control plane, etcd" if hosts[0] in heads else "workers"
+        what = "control plane, etcd" if hosts[0] in core_hosts else "workers"
         zones = Counter(zone_of[host] for host in hosts)
         shares = some(f"{zone}: {count}" for zone, count in zones.items())
         rows.append((str(number), str(len(hosts)), what, shares, some(hosts)))

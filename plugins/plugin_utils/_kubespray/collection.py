@@ -205,7 +205,7 @@ def installing(line: str) -> Command:
     return on_control_node(line, purpose="With your cluster directory as NAME")
 
 
-def _takes_packages() -> bool:
+def _can_pip_install() -> bool:
     """Return whether pip can install into the current Python.
 
     A system Python refuses (PEP 668), and a venv created by uv has no pip.
@@ -219,7 +219,7 @@ def pip_install(packages: str) -> str:
     """Return the command that installs `packages` (pip arguments), or that creates a venv if pip is unusable."""
     return (
         f"{shlex.quote(sys.executable)} -m pip install {packages}"
-        if _takes_packages()
+        if _can_pip_install()
         else IN_A_VENV
     )
 
@@ -238,7 +238,7 @@ def install_command() -> str:
     If ansible-core has another version, return the command that creates a venv instead: Kubespray would not run, and
     ansible-galaxy 2.21 refuses to install it.
     """
-    if not (_takes_packages() and _has_tested_core()):
+    if not (_can_pip_install() and _has_tested_core()):
         return IN_A_VENV
     return (
         f"{pip_install('distlib')} && "

@@ -34,11 +34,11 @@ class Kubernetes(NamedTuple):
         """The error message for an unsupported version."""
         return (
             f"kube_version is {self.wanted!r}, and Kubespray {self.kubespray} does not support that version; it "
-            f"supports {self.said}."
+            f"supports {self.supported_range}."
         )
 
     @property
-    def said(self) -> str:
+    def supported_range(self) -> str:
         """The supported versions as a range: "LOWEST to HIGHEST"."""
         return " to ".join(dict.fromkeys((self.known[0], self.known[-1])))
 

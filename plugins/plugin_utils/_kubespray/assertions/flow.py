@@ -148,7 +148,7 @@ class Reader:
         if not targets:
             flow.unresolved.append((place, known.target))
         for target in targets:
-            if not _is_there(flow.catalog.root, include, target):
+            if not _target_exists(flow.catalog.root, include, target):
                 continue  # for example, `kube_network_plugin: none` has no role, and no host includes it
             key = part.play, include, target
             if key not in self._expanded:
@@ -237,7 +237,7 @@ class Reader:
         return Place(str(file.relative_to(root)) if file.is_relative_to(root) else path, int(line))
 
 
-def _is_there(root: Path, include: Task, target: str) -> bool:
+def _target_exists(root: Path, include: Task, target: str) -> bool:
     """Return whether the include's target exists in Kubespray. A host that skips the include may name any target."""
     if short_action(include) == "include_role":
         return (root / "roles" / target.removeprefix(f"{collection.COLLECTION}.")).is_dir()

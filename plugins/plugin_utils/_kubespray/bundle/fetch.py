@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, Protocol
 
 _AT_ONCE = 6
-_MOST_SAID = 300
+_MAX_ERROR_LENGTH = 300
 # The log prefix of skopeo's error messages.
 _LOGGED = re.compile(r"^time=\S+ level=\w+ msg=")
 
@@ -72,11 +72,11 @@ def fetch(
             name = running[done].name
             try:
                 records[name] = done.result()
-                said = f"{records[name]['size'] / 1e6:,.1f} MB"
+                status = f"{records[name]['size'] / 1e6:,.1f} MB"
             except FetchError as exc:
                 failed.append(f"{name}: {exc}")
-                said = "FAILED"
-            say(f"{number} of {len(items)}: {name} ({said})")
+                status = "FAILED"
+            say(f"{number} of {len(items)}: {name} ({status})")
     if failed:
         raise FetchError("\n".join(failed))
     return records
@@ -101,5 +101,5 @@ def run(*command: str) -> str:
         last = (done.stderr.strip().splitlines() or [f"it exited with status {done.returncode}"])[
             -1
         ]
-        raise FetchError(_LOGGED.sub("", last)[-_MOST_SAID:])
+        raise FetchError(_LOGGED.sub("", last)[-_MAX_ERROR_LENGTH:])
     return done.stdout

@@ -18,7 +18,7 @@ from .fetch import FetchError, run
 FOLDER = "files"
 _BLOCK = 1 << 20
 # curl's errors if a download cannot be resumed: the server has no range support, or no bytes remain.
-_CANNOT_GO_ON = ("byte ranges", "error: 416")
+_CANNOT_RESUME = ("byte ranges", "error: 416")
 
 
 class File(NamedTuple):
@@ -56,7 +56,7 @@ class File(NamedTuple):
             try:
                 _curl(self.url, part)
             except FetchError as exc:
-                if not (begun and any(said in str(exc) for said in _CANNOT_GO_ON)):
+                if not (begun and any(error in str(exc) for error in _CANNOT_RESUME)):
                     raise
             if algorithm and (found := checksum(part, algorithm)) != self.checksum:
                 # Resuming a corrupt file cannot repair it.

@@ -31,7 +31,7 @@ INSTALLED = "installed"
 _FOLDER = re.compile(r"[/~]|\.\.?(/|$)")
 _REMOTE_SECONDS = 120
 _FETCH_SECONDS = 900
-_LONGEST_SAID = 300
+_MAX_ERROR_LENGTH = 300
 _TRUST = "git config --global --add safe.directory "
 _COMMIT = re.compile(r"[0-9a-f]{7,64}")
 STORE_CREDENTIALS = on_control_node("git config --global credential.helper store")
@@ -128,8 +128,8 @@ def name_mistakes(version: str) -> list[str]:
 def remote_refs(source: str, proxy: str) -> dict[str, str]:
     """The tags and branches of a repository, as refs/tags/NAME and refs/heads/NAME, with their commits."""
     command = ["ls-remote", "--tags", "--heads", "--", repository(source)]
-    said = _git(command, source, proxy, _REMOTE_SECONDS)
-    pairs = (line.split("\t", 1) for line in said.splitlines() if "\t" in line)
+    output = _git(command, source, proxy, _REMOTE_SECONDS)
+    pairs = (line.split("\t", 1) for line in output.splitlines() if "\t" in line)
     return {name: commit for commit, name in pairs}
 
 
@@ -175,14 +175,14 @@ def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
         ) from exc
     if done.returncode:
         lines = done.stderr.splitlines()
-        said = next((line for line in lines if line.startswith("fatal:")), "")
+        output = next((line for line in lines if line.startswith("fatal:")), "")
         # git suggests this command if the repository belongs to another user.
         trust = next((line.strip() for line in lines if line.strip().startswith(_TRUST)), "")
         for secret in _proxy.secrets(proxy):
-            said = said.replace(secret, "********")
-        said = printable(secrets.without_url_secrets(said), _LONGEST_SAID)
+            output = output.replace(secret, "********")
+        output = printable(secrets.without_url_secrets(output), _MAX_ERROR_LENGTH)
         raise OriginError(
-            f"k8n_kubespray_source: git cannot read {source}: {said.removeprefix('fatal: ') or done.returncode}\n"
+            f"k8n_kubespray_source: git cannot read {source}: {output.removeprefix('fatal: ') or done.returncode}\n"
             + (
                 Fix(
                     "  The repository belongs to another user.",

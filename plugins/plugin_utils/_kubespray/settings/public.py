@@ -16,7 +16,7 @@ from ..._ansible.templates import trusted
 from ..collection import role_default_text
 from .values import Values
 
-_OF_CLOSED = ("files_repo", "registry_host")
+_OFFLINE_VARIABLES = ("files_repo", "registry_host")
 _OF_DOWNLOADS = re.compile(r"\w+_(?:url|image_repo)")
 # Also matches credentials, because a file's path in the bundle does not contain them.
 _FILES = re.compile(r"https?://(?:[^/@]*@)?(?=\w)")
@@ -26,7 +26,7 @@ _REGISTRY = re.compile(r"[\w.-]+(?::[0-9]+)?(?=/|$)")
 
 def public(values: Values, root: Path) -> Values:
     """Return `values` with offline addresses reset to Kubespray's public defaults. Other mirrors are kept."""
-    places = tuple(address for name in _OF_CLOSED if (address := values.text(name)))
+    places = tuple(address for name in _OFFLINE_VARIABLES if (address := values.text(name)))
     names = [
         name
         for name in filter(_OF_DOWNLOADS.fullmatch, values.names() if places else ())
