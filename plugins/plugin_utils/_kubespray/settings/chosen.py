@@ -215,7 +215,7 @@ def is_secret(name: str, value: object) -> bool:
         return any(is_secret(name, each) for each in value)
     if value is None or isinstance(value, bool):
         return False
-    # show() describes a vault-encrypted value instead of decrypting it.
+    # For an encrypted value, show() returns a description with the word "vault", which in_name() matches below.
     text = show(value, _LONGEST)
     is_plain = isinstance(value, str) and "{{" not in text
     names = _NAMED.findall(text) if is_plain else [text]
