@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make a host's facts into variables once for each change of them."""
+"""Cache the conversion of a host's facts into variables until the facts change."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import cleane
 
 
 class CallbackModule(CallbackBase):
-    """Only when; the work is done where Ansible reads facts."""
+    """Enable the cache at the start of a play. The work happens where Ansible reads facts."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Let hosts compile the files of a module once for a task."""
+"""Make hosts compile a module's files only once per task."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import compil
 
 
 class CallbackModule(CallbackBase):
-    """Only whether; the work is done where modules are packed and unpacked."""
+    """Enable the speed-up. The work happens where modules are packed and unpacked."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"

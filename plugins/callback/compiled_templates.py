@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compile each template once in a run."""
+"""Compile each Jinja template only once per run."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
 
 
 class CallbackModule(CallbackBase):
-    """Only when; the work is done where templates are compiled."""
+    """Enable the cache, and update it before each task. The work happens where templates are compiled."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Start the processes of a task together."""
+"""Fork the worker processes of a task together."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import groupe
 
 
 class CallbackModule(CallbackBase):
-    """Only whether; the work is done where the strategy starts its workers."""
+    """Enable the speed-up. The work happens where the strategy starts its workers."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"

@@ -63,7 +63,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import found_
 
 
 class CallbackModule(CallbackBase):
-    """The main process has the plugins before it starts the processes of a task."""
+    """Load the plugins in the main process, before it forks the workers of a task."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"

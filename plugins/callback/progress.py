@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How far a long run is, in one line."""
+"""Show the progress of a long run on one line."""
 
 from __future__ import annotations
 
@@ -90,12 +90,12 @@ _COLORS = {
     "ignored": C.COLOR_DEBUG,
     **ending.COLORS,
 }
-# Longer lines of our own sentences are hard to read.
+# The maximum width of messages, since longer lines are hard to read.
 _WIDEST = 100
 
 
 class CallbackModule(CallbackBase):
-    """Glue: each event goes to a Run, which shows it, and to the default callback, which writes the log."""
+    """Send each event to a Run, for display, and to Ansible's default callback, which writes the log."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "stdout"
@@ -105,7 +105,7 @@ class CallbackModule(CallbackBase):
         call = _call()
         live = (
             is_live(sys.stdout, dict(os.environ))
-            # They ask the user at moments that no event tells of.
+            # --step and the task debugger prompt the user without any callback event.
             and not context.CLIARGS.get("step")
             and not C.ENABLE_TASK_DEBUGGER
         )
@@ -170,9 +170,9 @@ class CallbackModule(CallbackBase):
         self._say(fix_options.added(text), color)
 
     def _write(self, event: str, *arguments: Any, echo: bool = False) -> None:
-        """Let the default callback write an event into the log, and onto the screen with echo."""
+        """Write an event to the log through the default callback, and also to the screen if `echo` is true."""
         self._log_display.echo = echo
-        # Where core 2.19 and later look for the warnings of a result.
+        # ansible-core 2.19 and later read a result's warnings from this attribute.
         self._default._current_task_result = arguments[0] if arguments else None
         getattr(self._default, event)(*arguments)
 
@@ -270,7 +270,7 @@ class CallbackModule(CallbackBase):
         self._close(stats)
 
     def _broken_off(self, pid: int) -> None:
-        """The end of a run that Ctrl-C or an error of Ansible stopped: no event tells of it."""
+        """Finish the output at exit if Ctrl-C or an Ansible error stopped the run, which sends no event."""
         if pid == os.getpid():
             self._close(None)
 
@@ -278,7 +278,7 @@ class CallbackModule(CallbackBase):
         self._screen.stop()
         self._log_display.echo = self._verbose()
         self._log_display.display(summary.slowest(self._run.state))
-        # An interrupted parent may have exited already.
+        # Defer the summary to the parent only after a normal end: an interrupted parent may have exited already.
         waits = self._family.summary_waits and stats is not None
         closing = self._run.closing(
             stats, [] if waits else [*self._screen.recent], fix_options.added

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-# Of all that changes nothing.
+# For plugins that change nothing.
 _UNCHANGING = r"""
 attributes:
   check_mode:
@@ -28,7 +28,7 @@ _PLATFORM = r"""
     description: Supported operating systems of the target hosts.
     support: full
     platforms: """
-# Of what changes a host; how far it goes in check mode is each module's own.
+# For modules that change a host. Each module can override its check mode support.
 _CHANGING = r"""
 attributes:
   check_mode:
@@ -51,14 +51,14 @@ _OF_CHECKS = r"""
 
 
 class ModuleDocFragment:
-    """What each attribute means, and how far four kinds of modules support it."""
+    """The attribute descriptions and support levels for four kinds of module."""
 
-    # Annotated, because ansible-test's yamllint takes any other assignment here for a literal.
-    # Of what works on the control node alone and changes nothing.
+    # These are annotated because ansible-test's yamllint expects any plain assignment here to be a literal.
+    # For a read-only plugin that runs only on the control node.
     DOCUMENTATION: str = f"{_UNCHANGING}{_ACTION}{_PLATFORM}all"
-    # Of a module that looks at a host and changes nothing there.
+    # For a read-only module that runs on a host.
     HOST: str = f"{_UNCHANGING}{_PLATFORM}posix"
-    # Of a module that changes a host.
+    # For a module that changes a host.
     CHANGES: str = f"{_CHANGING}{_PLATFORM}posix"
-    # Of a check of a host, which is always the same: it changes nothing.
+    # For a host check, which is read-only and idempotent.
     CHECKS: str = f"{_UNCHANGING}{_OF_CHECKS}{_ACTION}{_PLATFORM}posix"

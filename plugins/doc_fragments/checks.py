@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The options of the checks, for the modules of one check and for the module of all of them."""
+"""Option documentation shared by the single-check modules and node_probe."""
 
 from __future__ import annotations
 
@@ -144,7 +144,7 @@ _CONTROL_TEXT = """
 
 
 def _of_probe(text: str) -> str:
-    """The same for the module of all checks, where thresholds, named in comments, stand in for these defaults."""
+    """Adapt option text for node_probe: replace each default with the threshold that its comment names."""
     named = r"    - (.*\n)  type: float\n  default: \S+  # (\w+)\n"
     return re.sub(
         named,
@@ -163,7 +163,7 @@ def _suboptions(name: str, description: str, text: str) -> str:
 
 
 class ModuleDocFragment:
-    """One text for each option, at whatever depth it stands."""
+    """Fragments that reuse one text per option, both as an option and as a suboption."""
 
     DOCUMENTATION = r"""
 options:
@@ -176,7 +176,7 @@ options:
     default: true
 """
 
-    # Annotated, because ansible-test's yamllint takes any other assignment here for a literal.
+    # These are annotated because ansible-test's yamllint expects any plain assignment here to be a literal.
     SUDO: str = _options(_SUDO)
     HOSTNAME: str = _options(_HOSTNAME)
     LATENCY: str = _options(_LATENCY + _RECONNECT.format(default="true"))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where Kubespray has put things on a host; module_utils/_arguments has the same options."""
+"""Documentation of Kubespray's directory options, whose specs are in module_utils/_arguments."""
 
 from __future__ import annotations
 
@@ -28,9 +28,9 @@ _CERTIFICATES = r"""
 
 
 class ModuleDocFragment:
-    """All of them; the programs; and what a login at the API needs."""
+    """DOCUMENTATION has all three options, PROGRAMS only bin_dir, and LOGIN also kube_config_dir."""
 
-    # Annotated, because ansible-test's yamllint takes any other assignment here for a literal.
+    # These are annotated because ansible-test's yamllint expects any plain assignment here to be a literal.
     DOCUMENTATION: str = f"{_BIN}{_CONFIG}{_CERTIFICATES}"
     PROGRAMS: str = _BIN
     LOGIN: str = f"{_BIN}{_CONFIG}"

@@ -323,7 +323,7 @@ try:
 
     _SHOWS_LINES = True
 except ImportError:  # ansible-core before 2.19
-    # There every text is a template unless it is marked, and warnings are shown as one paragraph.
+    # In those versions, every string is a template unless marked unsafe, and warnings are reflowed into one paragraph.
     _SHOWS_LINES = False
 
     def trust_as_template(value: str) -> str:
@@ -369,7 +369,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         super().parse(inventory, loader, path, cache)
         try:
             written = self._load(path)
-            # First the defaults and the environment. The file comes after it is checked, for
+            # Load only the defaults and the environment for now. The file's options are set after validation, because
             # Ansible's own check would stop at the first wrong type.
             self.set_options(direct={"plugin": self.NAME}, var_options=self._vars)
             folder = Path(path).parent
@@ -384,7 +384,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
             message = f"Cannot build the inventory from {Path(path).name}: {e}"
             if "\n" in message and not _SHOWS_LINES:
                 self.display.error(message, wrap_text=False)
-            # The text has all of it; ansible-core 2.21 would add the cause's once more.
+            # The message is complete. With a chained cause, ansible-core 2.21 would print that text twice.
             raise AnsibleParserError(message) from None
 
     def _even_waived(self, folder: Path) -> bool:
@@ -412,7 +412,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
             if "trusted_as_template" in inspect.signature(load).parameters
             else {}
         )
-        # unsafe only means that the loader gives its data away instead of a deep copy.
+        # Here, unsafe only means that the loader returns its own data instead of a deep copy.
         written = load(path, cache="none", unsafe=True, **trust)
         if not isinstance(written, Mapping):
             raise IpListError(
@@ -425,8 +425,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
     def _fill(self, cluster: Cluster) -> None:
         constructed = [self.get_option(key) for key in ("compose", "groups", "keyed_groups")]
         if any(constructed):
-            # A strict expression may fail at any host. A rehearsal finds that before the real
-            # inventory holds half of the hosts.
+            # A strict expression may fail for any host. Do a dry run first, so that a failure does not leave the real
+            # inventory half filled.
             real = self.inventory
             self.inventory = self._rehearsal(cluster)
             try:
@@ -439,7 +439,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
             self._construct(cluster)
 
     def _rehearsal(self, cluster: Cluster) -> InventoryData:
-        """A scratch inventory that holds what other sources say about the cluster's hosts."""
+        """Return a scratch inventory with the groups and variables that other sources set for these hosts."""
         scratch = InventoryData()
         for host in cluster.hosts:
             known = self.inventory.hosts.get(host.name)
@@ -457,7 +457,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         inventory = self.inventory
         for host in cluster.hosts:
             inventory.add_host(host.name, group="all")
-            # Straight to the host: through the inventory each variable costs several look-ups.
+            # Set variables on the host directly: going through the inventory costs several lookups for each.
             set_variable = inventory.hosts[host.name].set_variable
             for key, value in host.variables.items():
                 set_variable(key, _trusted(value))
@@ -468,7 +468,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         for group, members in cluster.groups.items():
             for member in members:
                 inventory.add_child(group, member)
-        # Last, for a host that joins a group walks up all groups above it.
+        # Attach the groups last, because adding a host to a group walks all of the group's ancestors.
         for group in cluster.groups:
             inventory.add_child("all", group)
         for key, value in cluster.variables.items():
@@ -476,7 +476,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         for key, value in cluster.given.items():
             inventory.set_variable("all", key, value)
         if cluster.bastion:
-            # In no group of this name, which Ansible would warn of; Kubespray finds it by its own.
+            # Add no group named bastion, since Ansible warns if a group and a host share a name. Kubespray finds the
+            # host by its name.
             inventory.add_host(BASTION, group="all")
             for key, value in cluster.bastion.items():
                 inventory.set_variable(BASTION, key, _trusted(value))
@@ -490,10 +491,10 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
             self._add_host_to_keyed_groups(self.get_option("keyed_groups"), {}, host.name, strict)
 
 
-@lru_cache(maxsize=1024)  # a host's address comes three times, a zone's name for all its hosts
+@lru_cache(maxsize=1024)  # each address recurs three times, and each zone name once per host
 def _trusted(value: object) -> object:
-    """Mark a text of our own making, which cannot hold a template: each is checked or built here.
+    """Mark a string from this plugin as trusted. Each is validated or built here, so it holds no template.
 
-    Without the mark ansible-inventory would print it as {"__ansible_unsafe": ...}.
+    Without the mark, ansible-inventory would print it as {"__ansible_unsafe": ...}.
     """
     return trust_as_template(value) if isinstance(value, str) else value

@@ -50,7 +50,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent impo
 
 
 class LookupModule(LookupBase):
-    """Glue: the terms to plugin_utils/_execution/runs."""
+    """Run each cluster directory's site.yml once, through plugin_utils/_execution/runs."""
 
     def run(
         self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any

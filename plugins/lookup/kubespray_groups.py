@@ -41,7 +41,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import grou
 
 
 class LookupModule(LookupBase):
-    """Glue: the inventory's groups to plugin_utils/_inventory/groups."""
+    """Return the groups that each host must be added to; see plugin_utils/_inventory/groups."""
 
     def run(
         self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any

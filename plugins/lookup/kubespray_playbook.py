@@ -47,7 +47,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import coll
 
 
 class LookupModule(LookupBase):
-    """Glue: resolves names through plugin_utils/_kubespray/collection."""
+    """Resolve playbook names to fully qualified playbooks of the installed Kubespray."""
 
     def run(
         self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any

@@ -56,7 +56,7 @@ _OWN = (
 
 
 class LookupModule(LookupBase):
-    """Glue: the default of the installed Kubespray, through Ansible's own templating."""
+    """Render the installed Kubespray's default for ansible_ssh_common_args."""
 
     def run(
         self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any

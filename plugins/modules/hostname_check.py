@@ -145,7 +145,7 @@ def main() -> None:
     module = AnsibleModule(argument_spec={**HOSTNAME, **FAIL}, supports_check_mode=True)
     options = module.params
     expected = options["expected"] or os.uname().nodename
-    # What it means, the action plugin of the same name says.
+    # The action plugin of the same name evaluates the measurements.
     check = HostnameCheck(expected, options["timeout"], options["renamed"])
     module.exit_json(changed=False, measured=check.measured())
 

@@ -166,4 +166,4 @@ fix:
   sample: ""
 """
 
-# All of it happens on the control node: see the action plugin of the same name.
+# This check runs entirely on the control node: see the action plugin of the same name.

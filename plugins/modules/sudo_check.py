@@ -169,7 +169,7 @@ def main() -> None:
     options = module.params
     control = control_from(options["control"])
     runs = check_sudo(control, options["samples"], options["timeout"])
-    # What it means, the action plugin of the same name says.
+    # The action plugin of the same name evaluates the measurements.
     module.exit_json(changed=False, measured=measured(runs))
 
 

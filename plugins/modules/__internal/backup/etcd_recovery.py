@@ -172,7 +172,7 @@ def _reach(given: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def main() -> None:
-    """Bring the member into one state."""
+    """Bring this host's etcd member into the requested state."""
     states = ["checked", "stopped", "empty", "restored", "left", "joined", "followed"]
     states += ["pruned", "readmitted", "readdressed"]
     module = AnsibleModule(
@@ -189,7 +189,7 @@ def main() -> None:
             "timeout": {"type": "float", "default": 300.0},
         },
     )
-    # Where the control node goes away, the data does not stay half moved.
+    # Ignore SIGHUP, so that a lost SSH connection does not leave the data half moved.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     try:
         result = _reach(module.params)

@@ -93,7 +93,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.snapshot impo
 
 
 def main() -> None:
-    """Make the folder and what is in it, or nothing."""
+    """Create the snapshot directory and its archive. On failure, remove the directory."""
     module = AnsibleModule(
         argument_spec={
             "path": {"type": "path", "required": True},

@@ -55,7 +55,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.key_files imp
 
 
 def main() -> None:
-    """Read or write the files."""
+    """Read the matching key files, or write them if `files` is given."""
     module = AnsibleModule(
         argument_spec={
             "path": {"type": "path", "required": True},

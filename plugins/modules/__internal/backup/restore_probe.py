@@ -159,7 +159,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.restore_probe
 
 
 def main() -> None:
-    """Read the host."""
+    """Report which cluster files and data this host has."""
     module = AnsibleModule(
         argument_spec={
             **PLACES,

@@ -65,7 +65,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.renewal impor
 
 
 def main() -> None:
-    """Change what leads elsewhere, or say what does."""
+    """Update the API endpoint on this host. In check mode, only list what would change."""
     module = AnsibleModule(
         argument_spec={
             "first": {"type": "bool", "default": False},
@@ -76,7 +76,7 @@ def main() -> None:
     )
     given = module.params
     places = Places(given["bin_dir"], given["kube_config_dir"])
-    # Where the control node goes away, what has a new file still restarts.
+    # Ignore SIGHUP, so that components with a changed file still restart if the SSH connection is lost.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     try:
         moved = move(places, given["first"], given["timeout"], module.check_mode)

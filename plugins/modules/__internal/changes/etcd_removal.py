@@ -55,7 +55,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.members impor
 
 
 def main() -> None:
-    """Take it out, or say whether it is there."""
+    """Remove the etcd member. In check mode, only report whether it exists."""
     module = AnsibleModule(
         argument_spec={
             "member": {"type": "str", "required": True},

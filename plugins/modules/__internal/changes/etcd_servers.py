@@ -61,7 +61,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.members impor
 
 
 def main() -> None:
-    """Tell it, and wait for it."""
+    """Update the API server's etcd endpoints, and wait until it is ready."""
     module = AnsibleModule(
         argument_spec={
             "first": {"type": "bool", "default": False},
@@ -71,7 +71,7 @@ def main() -> None:
     )
     given = module.params
     places = Places(given["bin_dir"], given["kube_config_dir"])
-    # Where the control node goes away, the first host still tells the cluster.
+    # Ignore SIGHUP, so that the first host still uploads the configuration if the SSH connection is lost.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     try:
         changed = tell(places, given["first"], given["timeout"])

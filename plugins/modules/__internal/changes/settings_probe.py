@@ -63,7 +63,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation i
 
 
 def main() -> None:
-    """The action plugin has replaced the variable's name with this host's checks."""
+    """Report the state of each setting. The action plugin has put this host's checks into `expected`."""
     module = AnsibleModule(
         argument_spec={
             "expected": {"type": "raw", "required": True},

@@ -46,7 +46,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.arguments imp
 
 
 def main() -> None:
-    """Ask each binary."""
+    """Test each list of arguments on its component's binary."""
     module = AnsibleModule(
         argument_spec={"trials": {"type": "list", "elements": "dict"}, **PROGRAMS},
         supports_check_mode=True,

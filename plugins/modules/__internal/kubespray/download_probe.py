@@ -65,7 +65,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.prefetch impo
 
 
 def main() -> None:
-    """Look for what the action plugin has listed."""
+    """Check for the files and images that the action plugin listed, and optionally fetch missing ones."""
     module = AnsibleModule(
         argument_spec={
             "expected": {"type": "dict"},

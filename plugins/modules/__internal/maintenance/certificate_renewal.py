@@ -64,7 +64,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.renewal impor
 
 
 def main() -> None:
-    """Renew, or say what would be."""
+    """Renew the expiring certificates. In check mode, only list them."""
     module = AnsibleModule(
         argument_spec={
             "days": {"type": "float", "default": 30.0},
@@ -76,7 +76,7 @@ def main() -> None:
     given = dict(module.params)
     days, timeout = given.pop("days"), given.pop("timeout")
     places = Places(**given)
-    # Where the control node goes away, what is renewed is put to use all the same.
+    # Ignore SIGHUP, so that renewed certificates are still loaded if the SSH connection is lost.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     try:
         paths = [*ending(places, days)] if module.check_mode else renew(places, days, timeout)

@@ -73,7 +73,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubernetes im
 
 
 def main() -> None:
-    """Ask, and return the answers."""
+    """Return the drain forecast for each node."""
     module = AnsibleModule(
         argument_spec={
             "nodes": {"type": "list", "elements": "str", "required": True},

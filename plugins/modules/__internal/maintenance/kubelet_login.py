@@ -56,7 +56,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.renewal impor
 
 
 def main() -> None:
-    """Look, and let it in where there is something to log in with."""
+    """Report whether the kubelet's client certificate has expired, and replace it if `kubeconfig` is given."""
     module = AnsibleModule(
         argument_spec={"kubeconfig": {"type": "str", "no_log": True}}, supports_check_mode=True
     )

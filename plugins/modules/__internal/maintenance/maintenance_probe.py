@@ -59,7 +59,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.maintenance i
 
 
 def main() -> None:
-    """Read the host."""
+    """Report whether the host needs a reboot, and its package manager's state."""
     module = AnsibleModule(argument_spec={}, supports_check_mode=True)
     try:
         found = collect()

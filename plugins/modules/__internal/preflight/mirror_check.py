@@ -104,12 +104,12 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host.mirror import co
 
 
 def main() -> None:
-    """Look at what the action plugin wants, which judges it."""
+    """Verify the files and images in `wants`. The action plugin evaluates the result."""
     module = AnsibleModule(
         argument_spec={
             "probes": {"type": "raw", "required": True},
             "settings": {"type": "raw", "required": True},
-            # They may hold a password.
+            # A proxy URL may contain a password.
             "proxies": {"type": "dict", "default": {}, "no_log": True},
             "before": {"type": "str", "default": ""},
             "wants": {"type": "dict"},

@@ -135,7 +135,7 @@ _PATH = "/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin"
 
 
 def main() -> None:
-    """Configure the firewall, or confirm it."""
+    """Configure the firewall or, with `confirm`, cancel its rollback."""
     module = AnsibleModule(
         argument_spec={
             "name": {"type": "str", "choices": ["ufw", "firewalld"], "required": True},

@@ -42,7 +42,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._commands import Comma
 
 
 def main() -> None:
-    """Read the metrics."""
+    """Read the requested deprecated APIs from the API server's metrics."""
     module = AnsibleModule(argument_spec={**LOGIN}, supports_check_mode=True)
     places = Places(
         f"{module.params['bin_dir']}/kubectl", f"{module.params['kube_config_dir']}/admin.conf"

@@ -40,7 +40,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubernetes im
 
 
 def main() -> None:
-    """Read the Job and its events."""
+    """Report whether kubeadm's upgrade health check Job completed too late."""
     module = AnsibleModule(argument_spec={**LOGIN}, supports_check_mode=True)
     places = Places(
         f"{module.params['bin_dir']}/kubectl", f"{module.params['kube_config_dir']}/admin.conf"

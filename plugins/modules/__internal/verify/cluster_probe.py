@@ -528,7 +528,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.probe import 
 
 
 def main() -> None:
-    """Ask, and return the answers."""
+    """Probe this host of a deployed cluster."""
     module = AnsibleModule(
         argument_spec={
             "name": {"type": "str", "required": True},

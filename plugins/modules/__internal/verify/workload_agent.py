@@ -62,7 +62,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._workload.steps import
 
 
 def main() -> None:
-    """Run the step."""
+    """Run one step of the workload test."""
     module = AnsibleModule(
         argument_spec={
             "step": {"type": "str", "required": True, "choices": list(STEPS)},
