@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The commands of a fix reach every output as lines that a shell runs, and no sentence contains one."""
+"""Tests that every output prints a fix's commands as runnable shell lines, never inside a sentence."""
 
 from __future__ import annotations
 
@@ -67,13 +67,13 @@ OUTPUTS = {
 
 
 @pytest.mark.parametrize("name", OUTPUTS)
-def test_the_printed_line_runs(name):
+def test_printed_command_runs_in_a_shell(name):
     output, where = OUTPUTS[name]
     (command,) = printed(output())
     assert (shell(command.line), command.where, command.user) == (VALUE, where, "root")
 
 
-def test_the_line_in_the_html_report_runs():
+def test_command_in_the_html_report_runs_in_a_shell():
     (line,) = re.findall(
         r"<p>Run on n1 as root:</p><pre[^>]*><code>([^<]+)</code>",
         page(document(report(n1=PROBLEM))),
@@ -164,7 +164,7 @@ SENTENCE = re.compile(r"(?:^|\. )[A-Z][a-z]*:? |\b[Rr]un\b|[^ =]\.$|^[^'\"]*[a-z
 
 
 def strings(node):
-    """Every string but the docstrings, with the placeholders of f-strings."""
+    """Yield every string literal except docstrings. An f-string keeps its placeholders."""
     if isinstance(node, ast.JoinedStr):
         yield "".join(
             each.value if isinstance(each, ast.Constant) else f"{{{ast.unparse(each.value)}}}"
@@ -182,7 +182,7 @@ def in_sentences(source):
     return [line for line in lines if COMMAND.search(line) and SENTENCE.search(line)]
 
 
-def test_the_guard_tells_a_sentence_from_a_command():
+def test_in_sentences_distinguishes_prose_from_a_bare_command():
     assert in_sentences("""fix = "On this host run 'systemctl start etcd'." """)
     assert in_sentences('fix = f"Then {ADOPT} records it"')
     assert in_sentences('error = "git is missing: apt-get install git"')
@@ -213,7 +213,7 @@ def messages(data, key=""):
 
 
 def test_no_role_or_playbook_has_a_command_in_a_message():
-    """The default callback escapes a message. Use k8n.cluster.fail_with_fix."""
+    """The default callback escapes the message, which breaks a command. Use k8n.cluster.fail_with_fix instead."""
     found = [
         (path.name, message)
         for pattern in ("playbooks/**/*.yml", "roles/*/tasks/*.yml", "roles/*/vars/*.yml")
