@@ -32,7 +32,7 @@ def empty(tmp_path):
 
 
 @pytest.fixture
-def controlled(tmp_path, kubespray):
+def with_kubespray(tmp_path, kubespray):
     """Return a directory in which k8n.cluster.controller has installed Kubespray 2.30.0."""
     directory = tmp_path / "prod"
     (directory / CURRENT).parent.mkdir(parents=True)
@@ -50,21 +50,21 @@ def test_version_defaults_to_the_installed_collection(empty, kubespray):
     assert choose("installed", "", empty, installed) == Source(None, PUBLIC, "v2.31.0")
 
 
-def test_kubespray_in_the_cluster_directory_is_preferred(controlled, kubespray):
+def test_kubespray_in_the_cluster_directory_is_preferred(with_kubespray, kubespray):
     checkout = kubespray("2.30.0")
-    assert choose("", "", controlled, kubespray("2.31.0")) == Source(checkout)
-    assert choose("v2.30.0", "", controlled, None) == Source(checkout)
-    assert choose("installed", "", controlled, checkout) == Source(checkout)
-    assert choose("v2.31.0", "", controlled, None) == Source(None, PUBLIC, "v2.31.0")
+    assert choose("", "", with_kubespray, kubespray("2.31.0")) == Source(checkout)
+    assert choose("v2.30.0", "", with_kubespray, None) == Source(checkout)
+    assert choose("installed", "", with_kubespray, checkout) == Source(checkout)
+    assert choose("v2.31.0", "", with_kubespray, None) == Source(None, PUBLIC, "v2.31.0")
 
 
-def test_pinned_commit_must_match_the_installed_kubespray(controlled, empty, kubespray):
+def test_pinned_commit_must_match_the_installed_kubespray(with_kubespray, empty, kubespray):
     commit = "a" * 40
     assert choose(f"v2.29.0@{commit}", "", empty, None, "2.29.0") == Source(
         None, PUBLIC, "v2.29.0", commit
     )
     with pytest.raises(InitError) as raised:
-        choose(f"v2.30.0@{commit}", "", controlled, None)
+        choose(f"v2.30.0@{commit}", "", with_kubespray, None)
     assert raised.value.mistakes == (
         f"kubespray_version: the Kubespray in this directory is a local copy, not {commit}. Run "
         "k8n.cluster.controller with this kubespray_version first.",
@@ -78,7 +78,7 @@ def test_pinned_commit_must_match_the_installed_kubespray(controlled, empty, kub
             }
         )
     )
-    assert choose(f"v2.30.0@{commit}", "", controlled, None) == Source(kubespray("2.30.0"))
+    assert choose(f"v2.30.0@{commit}", "", with_kubespray, None) == Source(kubespray("2.30.0"))
 
 
 def test_a_sample_that_is_there_already_is_not_fetched_again(empty):

@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.record im
 
 
 @pytest.mark.parametrize(
-    ("wished", "wanted"),
+    ("given", "wanted"),
     [
         ({"control_plane": "3", "etcd": 5}, {"control_plane": 3, "etcd": 5}),
         (
@@ -40,8 +40,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.record im
         ),
     ],
 )  # fmt: skip
-def test_init_options_are_converted_to_inventory_options(wished, wanted):
-    assert wishes.options(wished) == wanted
+def test_init_options_are_converted_to_inventory_options(given, wanted):
+    assert wishes.options(given) == wanted
 
 
 def test_empty_options_are_dropped():
@@ -121,8 +121,8 @@ def test_options_are_rejected_if_the_inventory_is_not_rewritten(inventory):
 
 
 def test_valid_options_are_kept_alongside_errors():
-    wished = {"port": "0", "naming": "n{index}", "zones": "a"}
-    assert wishes.sound(wished) == (
+    given = {"port": "0", "naming": "n{index}", "zones": "a"}
+    assert wishes.sound(given) == (
         {"naming": "n{index}"},
         [
             "k8n_port: '0' is not a port; expected 1 to 65535.",
@@ -163,8 +163,9 @@ def test_real_lookup_resolves_localhost():
 
 
 class Person:
-    def __init__(self, well, *replies):
-        self.well, self.replies, self.asked, self.told = well, list(replies), [], []
+    def __init__(self, accepts_defaults, *replies):
+        self.accepts_defaults = accepts_defaults
+        self.replies, self.asked, self.told = list(replies), [], []
 
     def ask(self, question):
         self.asked.append(question)
@@ -173,15 +174,15 @@ class Person:
     def agreed(self, question, default):
         self.asked.append(question)
         assert default is True
-        return self.well
+        return self.accepts_defaults
 
     def answers(self, given):
         return questions.answers(given, self.ask, self.agreed, self.told.append)
 
 
-@pytest.mark.parametrize("well", [True, None])
-def test_only_one_prompt_if_defaults_are_accepted_or_nobody_answers(well):
-    person = Person(well)
+@pytest.mark.parametrize("accepts_defaults", [True, None])
+def test_only_one_prompt_if_defaults_are_accepted_or_nobody_answers(accepts_defaults):
+    person = Person(accepts_defaults)
     assert person.answers({"etcd": 3, "port": 22}) == {"etcd": 3, "port": 22}
     assert person.asked == ["Use the defaults for login, jump host, control plane, names, zones?"]
 

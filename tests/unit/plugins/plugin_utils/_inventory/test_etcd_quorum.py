@@ -23,8 +23,8 @@ ZONES = {f"n{number}": f"z{number % 3}" for number in range(1, 10)}
 
 def problem_of(quorum: Quorum, best: Quorum | None = None, pin: str | None = None) -> Problem:
     """Run the quorum check and return its only problem."""
-    cure = _quorum_check.placed("etcd", best.members, None) if best else None
-    [found] = _quorum_check.check(quorum, best, cure, False, [], pin, True)
+    fix = _quorum_check.placed("etcd", best.members, None) if best else None
+    [found] = _quorum_check.check(quorum, best, fix, False, [], pin, True)
     assert isinstance(found, dict)
     return found
 

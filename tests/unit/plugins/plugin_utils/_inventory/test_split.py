@@ -14,10 +14,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.split impor
     split,
 )
 
-HEADS = ["cp1", "cp2", "cp3"]
+CONTROL_PLANE = ["cp1", "cp2", "cp3"]
 # Thirty hosts, assigned round-robin to three racks.
 RACKS = {f"n{number}": f"rack{number % 3}" for number in range(30)}
-ZONES = {**dict.fromkeys(HEADS, "rack0"), **RACKS}
+ZONES = {**dict.fromkeys(CONTROL_PLANE, "rack0"), **RACKS}
 
 
 @pytest.mark.parametrize(
@@ -36,9 +36,11 @@ def test_hosts_are_split_into_parts_of_similar_size(
 
 
 def test_the_control_plane_comes_first_and_each_batch_has_its_share_of_each_zone() -> None:
-    heads, *workers = plan([*RACKS, *HEADS], HEADS, ZONES, 8, interrupts=False)
+    control_plane, *workers = plan(
+        [*RACKS, *CONTROL_PLANE], CONTROL_PLANE, ZONES, 8, interrupts=False
+    )
 
-    assert heads == HEADS
+    assert control_plane == CONTROL_PLANE
     assert [len(each) for each in workers] == [8, 8, 7, 7]
     shares = [Counter(map(RACKS.__getitem__, each)) for each in workers]
     assert {count for each in shares for count in each.values()} == {2, 3}
@@ -46,14 +48,17 @@ def test_the_control_plane_comes_first_and_each_batch_has_its_share_of_each_zone
 
 
 def test_disruptive_run_takes_etcd_and_control_plane_hosts_one_at_a_time() -> None:
-    batches = plan([*HEADS, *RACKS], HEADS, ZONES, 100, interrupts=True)
+    batches = plan([*CONTROL_PLANE, *RACKS], CONTROL_PLANE, ZONES, 100, interrupts=True)
 
     assert batches[:3] == [["cp1"], ["cp2"], ["cp3"]]
     assert [len(each) for each in batches[3:]] == [30]
 
 
 def test_no_batch_is_empty_without_workers_or_control_plane_hosts() -> None:
-    assert plan(HEADS, HEADS, ZONES, 2, interrupts=False) == [["cp1", "cp3"], ["cp2"]]
+    assert plan(CONTROL_PLANE, CONTROL_PLANE, ZONES, 2, interrupts=False) == [
+        ["cp1", "cp3"],
+        ["cp2"],
+    ]
     assert plan(["n1"], [], ZONES, 2, interrupts=True) == [["n1"]]
 
 

@@ -54,7 +54,7 @@ class Shell:
         return {"rc": self.rc, "stdout": stdout, "stderr": ""}
 
 
-def halves(_connection, samples):
+def half_second_round_trips(_connection, samples):
     """Fake a channel measurement in which every round trip takes half a second."""
     return [0.5] * samples
 
@@ -62,7 +62,7 @@ def halves(_connection, samples):
 def test_round_trips_are_measured_through_a_channel(monkeypatch):
     connection, shell = Connection("ssh"), Shell(monkeypatch)
 
-    measured = measure(connection, shell, 4, True, halves)
+    measured = measure(connection, shell, 4, True, half_second_round_trips)
 
     assert measured == ("ssh", False, 0.125, [0.5] * 4, "channel", Timeouts(10, "default", 12))
     assert connection.resets == 1
@@ -101,7 +101,7 @@ def test_an_open_connection_is_left_open_and_measured_through_its_channel(monkey
     connection, shell = Connection("ssh"), Shell(monkeypatch)
     monkeypatch.setattr(_connection, "is_open", lambda _connection: True)
 
-    measured = measure(connection, shell, 1, False, halves)
+    measured = measure(connection, shell, 1, False, half_second_round_trips)
 
     assert measured == ("ssh", False, None, [0.5], "channel", Timeouts(10, "default", 12))
     assert (connection.resets, shell.commands) == (0, [])
@@ -111,7 +111,7 @@ def test_without_an_open_connection_the_new_one_is_measured(monkeypatch):
     connection, shell = Connection("ssh"), Shell(monkeypatch)
     monkeypatch.setattr(_connection, "is_open", lambda _connection: False)
 
-    measured = measure(connection, shell, 1, False, halves)
+    measured = measure(connection, shell, 1, False, half_second_round_trips)
 
     assert (measured.connect_seconds, measured.method) == (0.125, "channel")
     assert connection.resets == 0

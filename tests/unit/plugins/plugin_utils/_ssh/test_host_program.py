@@ -80,33 +80,36 @@ MARK = "echo k8n-cluster-python /usr/bin/python3; "
 SAY = f"printf {shlex.quote(TOKEN.decode())}; sleep 0.5; "
 ECHO = f"{MARK}sleep 0.5; {SAY}"
 # Close stdout but keep reading stdin. Writing to a shell that has exited would break the pipe at a random time.
-HEARS = "; exec >&-; cat > /dev/null"
+KEEP_READING = "; exec >&-; cat > /dev/null"
 
 
 @pytest.mark.parametrize(
     ("remote", "reason"),
     [
-        (":" + HEARS, "the channel was closed"),
-        (MARK + ":" + HEARS, "the channel was closed"),
-        ("echo k8n-cluster-python not found" + HEARS, "the channel was closed"),
+        (":" + KEEP_READING, "the channel was closed"),
+        (MARK + ":" + KEEP_READING, "the channel was closed"),
+        ("echo k8n-cluster-python not found" + KEEP_READING, "the channel was closed"),
         (
-            MARK + "echo I am Python; " + SAY + ":" + HEARS,
+            MARK + "echo I am Python; " + SAY + ":" + KEEP_READING,
             "unexpected output preceded the response",
         ),
         (
-            MARK + "sleep 0.5; echo I am Python; " + SAY + ":" + HEARS,
+            MARK + "sleep 0.5; echo I am Python; " + SAY + ":" + KEEP_READING,
             "unexpected output preceded the response",
         ),
-        (program.remote_command("/no/python3", "", "") + HEARS, "the channel was closed"),
-        (ECHO + ":" + HEARS, "the response is not JSON"),
-        (ECHO + "echo garbage" + HEARS, "the response is not JSON"),
+        (program.remote_command("/no/python3", "", "") + KEEP_READING, "the channel was closed"),
+        (ECHO + ":" + KEEP_READING, "the response is not JSON"),
+        (ECHO + "echo garbage" + KEEP_READING, "the response is not JSON"),
         (
-            ECHO + "head -c 2000000 /dev/zero & :" + HEARS,
+            ECHO + "head -c 2000000 /dev/zero & :" + KEEP_READING,
             "more than 1048576 bytes were received on the channel",
         ),
         (ECHO + "cat > /dev/null", "no response was received on the channel"),
-        (ECHO + "echo []" + HEARS, "the response has an unexpected format"),
-        (ECHO + """echo '{"measured": 1}'""" + HEARS, "the response has an unexpected format"),
+        (ECHO + "echo []" + KEEP_READING, "the response has an unexpected format"),
+        (
+            ECHO + """echo '{"measured": 1}'""" + KEEP_READING,
+            "the response has an unexpected format",
+        ),
     ],
 )
 def test_unexpected_channel_output_is_an_error(remote: str, reason: str) -> None:

@@ -301,19 +301,19 @@ SEVERAL = [
 ]
 
 
-@pytest.mark.parametrize(("text", "why", "cure"), SEVERAL)
-def test_root_cause_is_picked_from_multi_line_ssh_output(text, why, cure):
+@pytest.mark.parametrize(("text", "why", "fix"), SEVERAL)
+def test_root_cause_is_picked_from_multi_line_ssh_output(text, why, fix):
     problem = unreachable(VIA + text, "n1", "server")
 
     assert problem["message"] == f"Ansible cannot connect to server@n1: {why}."
-    assert cure in problem["fix"]
+    assert fix in problem["fix"]
 
 
 ENDED = "kex_exchange_identification: Connection closed by remote host\r\nConnection closed by UNKNOWN port 65535"
 
 
 @pytest.mark.parametrize(
-    ("text", "why", "cure"),
+    ("text", "why", "fix"),
     [
         (
             "jump@10.0.0.11: Permission denied (publickey).",
@@ -358,12 +358,12 @@ ENDED = "kex_exchange_identification: Connection closed by remote host\r\nConnec
         ),
     ],
 )
-def test_jump_host_error_is_not_attributed_to_the_target_host(text, why, cure):
+def test_jump_host_error_is_not_attributed_to_the_target_host(text, why, fix):
     problem = unreachable(f"{VIA}{text}\r\n{ENDED}", "n1", "server")
 
     assert problem["message"] == (
         f"Ansible cannot connect to server@n1 through its jump host: {why}."
     )
-    assert cure in problem["fix"]
+    assert fix in problem["fix"]
     assert "MaxStartups" not in problem["fix"]
     assert "ssh-copy-id" not in problem["fix"]

@@ -10,7 +10,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts.
     AgentError,
 )
 
-STRANGE = "the host returned an unexpected response"
+UNEXPECTED = "the host returned an unexpected response"
 
 
 def test_line_is_decoded_as_a_json_object():
@@ -20,10 +20,10 @@ def test_line_is_decoded_as_a_json_object():
 @pytest.mark.parametrize(
     ("line", "text"),
     [
-        (b"", f"{STRANGE}: no printable output"),
-        (b"[1]\n", f"{STRANGE}: [1]"),
-        (b"\x1b[31mno\x00 JSON\xff.\n", f"{STRANGE}: [31mno JSON�"),
-        (b"[" * 100_000, f"{STRANGE}: {'[' * 200}"),
+        (b"", f"{UNEXPECTED}: no printable output"),
+        (b"[1]\n", f"{UNEXPECTED}: [1]"),
+        (b"\x1b[31mno\x00 JSON\xff.\n", f"{UNEXPECTED}: [31mno JSON�"),
+        (b"[" * 100_000, f"{UNEXPECTED}: {'[' * 200}"),
         (b'{"error": "OSError: \\u001b[2J"}', "the network test agent failed: OSError: [2J"),
     ],
 )
@@ -71,7 +71,7 @@ def test_only_usable_unicast_addresses_are_accepted(given, address):
 
 @pytest.mark.parametrize("time", [None, "1", True, -1, 10**400, float("nan"), float("inf")])
 def test_invalid_time_is_rejected(time):
-    with pytest.raises(AgentError, match=STRANGE):
+    with pytest.raises(AgentError, match=UNEXPECTED):
         answers.clock({"time": time})
 
 
@@ -95,7 +95,7 @@ def test_listen_response_is_parsed():
     ],
 )
 def test_malformed_listen_response_is_rejected(answer):
-    with pytest.raises(AgentError, match=STRANGE):
+    with pytest.raises(AgentError, match=UNEXPECTED):
         answers.listening(answer, 2)
 
 
@@ -128,7 +128,7 @@ def test_probe_response_is_parsed():
     ],
 )
 def test_malformed_probe_response_is_rejected(target):
-    with pytest.raises(AgentError, match=STRANGE):
+    with pytest.raises(AgentError, match=UNEXPECTED):
         answers.probed({"targets": [target]}, [1])
 
 

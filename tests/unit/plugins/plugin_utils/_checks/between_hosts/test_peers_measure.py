@@ -141,11 +141,11 @@ def test_failing_hosts_do_not_hold_up_the_healthy_ones():
         14: (REAL.replace("sys.stdin.buffer;", "sys.stdin.buffer;sys.exit(3);"),
              "the network test agent did not start: no printable output"),
     }  # fmt: skip
-    well = [peer(1, "kube_control_plane", "etcd"), peer(2, "kube_node"), peer(3, "kube_node")]
-    ill = [peer(number, "kube_node", command=each[0]) for number, each in trouble.items()]
+    healthy = [peer(1, "kube_control_plane", "etcd"), peer(2, "kube_node"), peer(3, "kube_node")]
+    unhealthy = [peer(number, "kube_node", command=each[0]) for number, each in trouble.items()]
 
     # The timeout is long enough for the healthy hosts, even on a busy machine.
-    found, seconds = run(*well, *ill, timeout=8.0)
+    found, seconds = run(*healthy, *unhealthy, timeout=8.0)
 
     assert found.lost == {f"n{number}": each[1] for number, each in trouble.items()}
     assert set(found.addresses) == {"n1", "n2", "n3"}

@@ -64,7 +64,7 @@ def judged(found, without=None, settings=None):
     )
 
 
-WELL = {
+HEALTHY = {
     "problems": [],
     "passed": ["clock_offset", "port_blocked", "mtu_path"],
     "unknown": [],
@@ -74,7 +74,7 @@ WELL = {
 
 def test_report_of_healthy_hosts():
     assert judged(measured()) == {
-        "hosts": dict.fromkeys("abc", WELL),
+        "hosts": dict.fromkeys("abc", HEALTHY),
         "cluster": {"problems": [], "passed": ["etcd_rtt_high"], "unknown": [], "skipped": []},
         "clock": {name: {"offset_s": 0.0005, "error_s": 0.001} for name in "abc"},
         "rtt_ms": {"a": {"b": 2.0, "c": 2.0}, "b": {"a": 2.0, "c": 2.0}, "c": {"a": 2.0, "b": 2.0}},
@@ -108,7 +108,7 @@ def test_checks_are_unknown_for_a_host_without_an_agent():
             ],
             "skipped": [],
         }
-    assert found["hosts"]["a"] == WELL
+    assert found["hosts"]["a"] == HEALTHY
 
 
 @pytest.mark.parametrize(

@@ -229,7 +229,7 @@ def test_suggested_key_is_valid_for_a_typo_in_any_ansible_core_key(tmp_path: Pat
     every = config_keys.known(C.config.get_configuration_definitions())
     names = {entry.key for entry in every}
     knowledge = Knowledge(every, list, lambda _section, _key: False)
-    path, cured = tmp_path / "ansible.cfg", 0
+    path, corrected = tmp_path / "ansible.cfg", 0
     for entry in every:
         wrong = entry.key[:3] + entry.key[4:]
         if entry.deprecated or len(wrong) < 6 or wrong in names:
@@ -240,8 +240,8 @@ def test_suggested_key_is_valid_for_a_typo_in_any_ansible_core_key(tmp_path: Pat
         assert written, problem
         path.write_text("[{}]\n{} = 1\n".format(*written.groups()))
         assert config_keys.check(path, config_keys.read(path), knowledge) == [], problem
-        cured += 1
-    assert cured > 100
+        corrected += 1
+    assert corrected > 100
 
 
 def test_deprecated_key_is_never_suggested(tmp_path: Path) -> None:

@@ -10,7 +10,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host.access im
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.listed import OF_ACCESS
 
 LATENCY = {"local": False, "connect_seconds": 0.2, "method": "channel"}
-WELL = {
+HEALTHY = {
     "latency": LATENCY,
     "sudo": {"status": "passwordless"},
     "hostname": {"kernel": "n1", "resolved": "n1"},
@@ -23,7 +23,7 @@ def named(prefix):
 
 
 def test_healthy_host_passes():
-    judged = judge(WELL, [])
+    judged = judge(HEALTHY, [])
 
     assert judged.passed == ALL
     assert (judged.problems, judged.unknown, judged.skipped) == ([], [], [])
@@ -32,7 +32,7 @@ def test_healthy_host_passes():
 def test_reported_problem_is_kept_and_its_check_does_not_pass():
     problem = warn("sudo_slow", "One sudo takes 3 s.", "Fix it.")
 
-    judged = judge(WELL, [problem])
+    judged = judge(HEALTHY, [problem])
 
     assert judged.problems == [problem]
     assert judged.passed == [name for name in ALL if name != "sudo_slow"]
@@ -40,7 +40,9 @@ def test_reported_problem_is_kept_and_its_check_does_not_pass():
 
 @pytest.mark.parametrize("status", ["password_required", "requires_tty", "timed_out"])
 def test_other_sudo_checks_are_unknown_if_sudo_does_not_work(status):
-    judged = judge({**WELL, "sudo": {"status": status}}, [block("sudo_" + status, "No.", "Fix.")])
+    judged = judge(
+        {**HEALTHY, "sudo": {"status": status}}, [block("sudo_" + status, "No.", "Fix.")]
+    )
 
     assert {each.reason for each in judged.unknown} == {"sudo does not work for the SSH user."}
     assert [each.id for each in judged.unknown] == [
@@ -49,7 +51,7 @@ def test_other_sudo_checks_are_unknown_if_sudo_does_not_work(status):
 
 
 def test_root_needs_no_sudo():
-    judged = judge({**WELL, "sudo": {"status": "root"}}, [])
+    judged = judge({**HEALTHY, "sudo": {"status": "root"}}, [])
 
     assert judged.skipped == [
         (name, "The SSH user is root.") for name in named(("sudo_", "become_"))
@@ -57,7 +59,7 @@ def test_root_needs_no_sudo():
 
 
 def test_login_time_checks_are_skipped_for_an_open_connection():
-    judged = judge({**WELL, "latency": {**LATENCY, "connect_seconds": None}}, [])
+    judged = judge({**HEALTHY, "latency": {**LATENCY, "connect_seconds": None}}, [])
 
     assert judged.skipped == [
         ("ssh_slow_connect", "The SSH connection was already open."),
@@ -67,7 +69,7 @@ def test_login_time_checks_are_skipped_for_an_open_connection():
 
 
 def test_round_trip_is_unknown_if_only_whole_commands_were_timed():
-    judged = judge({**WELL, "latency": {**LATENCY, "method": "command"}}, [])
+    judged = judge({**HEALTHY, "latency": {**LATENCY, "method": "command"}}, [])
 
     assert judged.unknown == [
         (
@@ -80,7 +82,7 @@ def test_round_trip_is_unknown_if_only_whole_commands_were_timed():
 def test_ssh_checks_are_skipped_on_the_control_node():
     latency = {"local": True, "connect_seconds": None, "method": None}
 
-    judged = judge({**WELL, "latency": latency}, [])
+    judged = judge({**HEALTHY, "latency": latency}, [])
 
     assert judged.skipped == [
         (name, "The host is the control node itself.") for name in named("ssh_")
@@ -107,7 +109,7 @@ def test_other_checks_are_unknown_if_the_probe_did_not_run(lost, passed):
 
 
 def test_fqdn_check_is_unknown_if_the_host_cannot_resolve_its_name():
-    judged = judge({**WELL, "hostname": {"kernel": "n1", "resolved": None}}, [])
+    judged = judge({**HEALTHY, "hostname": {"kernel": "n1", "resolved": None}}, [])
     assert judged.unknown == [("hostname_fqdn_differs", "The host cannot resolve its own FQDN.")]
 
 
@@ -115,7 +117,7 @@ def test_hostname_mismatch_is_skipped_if_kubespray_keeps_the_hostname():
     # The check is skipped even if the host reported a mismatch.
     mismatch = block("hostname_mismatch", "No.", "Rename it.")
 
-    judged = judge(WELL, [mismatch], renamed=False)
+    judged = judge(HEALTHY, [mismatch], renamed=False)
 
     assert judged.problems == []
     assert judged.skipped == [

@@ -16,7 +16,7 @@ SETTINGS: dict[str, Any] = {
     "network": {"ipv4": True, "ipv6": False},
     "kubeadm": {"refuses_v1": True, "ignored": [], "cert_dir": "/etc/kubernetes/ssl"},
 }
-WELL: dict[str, Any] = {
+FRESH: dict[str, Any] = {
     "ran": False,
     "joined": False,
     "joining": False,
@@ -46,7 +46,7 @@ def judged(found=None, groups=PLANE, ignored=(), **settings):
     own = {**SETTINGS, "kubeadm": {**SETTINGS["kubeadm"], "ignored": list(ignored)}, **settings}
     host = Host("n1", groups, settings=own)
     result = Judged()
-    result.add(kubeadm.CHECKS, kubeadm.judge({**WELL, **(found or {})}, host))
+    result.add(kubeadm.CHECKS, kubeadm.judge({**FRESH, **(found or {})}, host))
     return result
 
 
@@ -159,7 +159,7 @@ def test_harmless_or_ignored_join_leftovers_pass(groups, found, ignored):
 
 def forwards(ipv4=None, ipv6=None, ignored=()):
     given = {"ipv4": ipv4, "ipv6": ipv6}
-    forwarding = {**WELL["forwarding"], **{name: own for name, own in given.items() if own}}
+    forwarding = {**FRESH["forwarding"], **{name: own for name, own in given.items() if own}}
     network = {"ipv4": True, "ipv6": ipv6 is not None}
     return judged({"forwarding": forwarding}, ignored=ignored, network=network).problems
 
@@ -206,7 +206,7 @@ def test_missing_binaries_block():
 
 
 def test_missing_cgroup_controllers_block():
-    less = [name for name in WELL["controllers"] if name not in ("memory", "pids")]
+    less = [name for name in FRESH["controllers"] if name not in ("memory", "pids")]
     assert judged({"controllers": less}).problems == [
         block(
             "cgroup_controller_missing",
@@ -238,7 +238,7 @@ def test_required_controllers_depend_on_cgroup_version_and_kubeadm(
 ):
     found = {
         "cgroup_version": version,
-        "controllers": {*WELL["controllers"], "cpuacct"} - {missing},
+        "controllers": {*FRESH["controllers"], "cpuacct"} - {missing},
     }
     for result, blocks in (
         (judged(found), with_kubeadm),

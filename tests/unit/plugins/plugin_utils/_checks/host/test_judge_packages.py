@@ -12,13 +12,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
     Unknown,
 )
 
-WELL = {"dpkg": True, "users": [], "broken": [], "interrupted": False}
+HEALTHY = {"dpkg": True, "users": [], "broken": [], "interrupted": False}
 APT = {"pid": 812, "process": "apt-get", "seconds": 119, "what": "/var/lib/dpkg/lock"}
 UPGRADE = {"pid": 40, "process": "unattended-upgr", "seconds": 840, "what": "an unattended upgrade"}
 
 
 def judged(**found):
-    return list(packages.judge({**WELL, **found}, Host("n1", frozenset())))
+    return list(packages.judge({**HEALTHY, **found}, Host("n1", frozenset())))
 
 
 def test_idle_and_consistent_dpkg_passes():

@@ -25,7 +25,7 @@ SETTINGS = {
     "swap": {"fail": True},
     "memory": {"control_plane_mb": 1500, "node_mb": 1024},
 }
-WELL = {
+HEALTHY = {
     "os": {"id": "debian", "name": "Debian GNU/Linux", "version": "13"},
     "machine": "x86_64",
     "kernel": "6.12.48+deb13-amd64",
@@ -60,7 +60,7 @@ def judged(found=None, settings=None, groups=BOTH, thresholds=None):
         thresholds={**system.THRESHOLDS, **(thresholds or {})},
     )
     result = Judged()
-    result.add(system.CHECKS, system.judge({**copy.deepcopy(WELL), **(found or {})}, host))
+    result.add(system.CHECKS, system.judge({**copy.deepcopy(HEALTHY), **(found or {})}, host))
     return result
 
 
@@ -441,7 +441,7 @@ def test_kubeadm_minimums_respect_ignored_errors_and_joined_hosts():
 
 
 def test_custom_cpu_threshold_is_independent_of_kubeadms_minimum():
-    def cures(settings, **thresholds):
+    def fixes(settings, **thresholds):
         problems = judged({"cpus": 1}, settings, thresholds=thresholds).problems
         return [
             (each["message"].partition("least ")[2][0], each["fix"].partition(" set ")[2])
@@ -450,10 +450,10 @@ def test_custom_cpu_threshold_is_independent_of_kubeadms_minimum():
 
     ignore = "kubeadm_ignore_preflight_errors: [NumCPU]"
     lower = "a lower control_plane_cpus in k8n_thresholds"
-    assert cures(SETTINGS, control_plane_cpus=4.0) == [("4", f"{ignore} and {lower}.")]
+    assert fixes(SETTINGS, control_plane_cpus=4.0) == [("4", f"{ignore} and {lower}.")]
     # A threshold below kubeadm's minimum has no effect.
-    assert cures(SETTINGS, control_plane_cpus=1.0) == [("2", f"{ignore}.")]
-    assert cures(with_settings(kubeadm=IGNORED), control_plane_cpus=4.0) == [("4", f"{lower}.")]
+    assert fixes(SETTINGS, control_plane_cpus=1.0) == [("2", f"{ignore}.")]
+    assert fixes(with_settings(kubeadm=IGNORED), control_plane_cpus=4.0) == [("4", f"{lower}.")]
 
 
 @pytest.mark.parametrize(

@@ -31,7 +31,7 @@ SETTINGS: dict[str, Any] = {
     "container_manager": "containerd",
     "network": NETWORK,
 }
-HEAD: dict[str, Any] = {
+CONTROL_PLANE: dict[str, Any] = {
     "version": "1.35.4",
     "cluster_name": "cluster.local",
     "services": ["10.233.0.0/18"],
@@ -39,7 +39,7 @@ HEAD: dict[str, Any] = {
     "etcd": ["https://10.0.1.11:2379", "https://10.0.1.12:2379", "https://10.0.1.13:2379"],
     "runtime": "unix:///var/run/containerd/containerd.sock",
 }
-RUNS: dict[str, Any] = {"networks": ["10-flannel.conflist"], "control_plane": HEAD}
+RUNS: dict[str, Any] = {"networks": ["10-flannel.conflist"], "control_plane": CONTROL_PLANE}
 NONE: dict[str, Any] = {"networks": [], "control_plane": None}
 LIVE = {"n1": RUNS, "n2": NONE, "n3": NONE, "n4": NONE}
 
@@ -183,7 +183,7 @@ def test_changed_etcd_order_is_detected_from_the_state_file(tmp_path: Path) -> N
 
 
 @pytest.mark.parametrize(
-    ("heads", "workers", "finds"),
+    ("control_plane", "workers", "finds"),
     [
         (["n1", "n5"], [*HOSTS, "n5"], None),
         # Kubespray cannot convert a worker to a control plane host, or the reverse.
@@ -193,10 +193,12 @@ def test_changed_etcd_order_is_detected_from_the_state_file(tmp_path: Path) -> N
     ids=["new", "worker", "first"],
 )
 def test_only_a_new_host_may_be_appended_to_the_control_plane(
-    tmp_path: Path, heads: list[str], workers: list[str], finds: str | None
+    tmp_path: Path, control_plane: list[str], workers: list[str], finds: str | None
 ) -> None:
     write(tmp_path)
-    said = found({"kube_control_plane": heads, "kube_node": [*workers]}, states={}, folder=tmp_path)
+    said = found(
+        {"kube_control_plane": control_plane, "kube_node": [*workers]}, states={}, folder=tmp_path
+    )
     assert [each["id"] for each in said] == ([finds] if finds else [])
 
 
@@ -245,8 +247,8 @@ def test_fix_restores_a_removed_control_plane_host_at_its_position(tmp_path: Pat
     (tmp_path / ".k8n").mkdir()
     (tmp_path / deployed.FILE).write_text(deployed.of_groups(three, addresses).text())
 
-    def said(heads: list[str], *workers: str) -> list[Problem]:
-        groups = {"kube_control_plane": heads, "kube_node": ["n1", "n2", "n3", *workers]}
+    def said(control_plane: list[str], *workers: str) -> list[Problem]:
+        groups = {"kube_control_plane": control_plane, "kube_node": ["n1", "n2", "n3", *workers]}
         return found(groups, states={}, folder=tmp_path)
 
     (left,) = said(["n1", "n2", "n5"])
@@ -283,7 +285,7 @@ def test_changing_an_immutable_cluster_setting_blocks(
 
 def test_different_kubernetes_and_kubespray_versions_block(tmp_path: Path) -> None:
     write(tmp_path, kubespray="2.30.0")
-    older = {**RUNS, "control_plane": {**HEAD, "version": "1.34.3"}}
+    older = {**RUNS, "control_plane": {**CONTROL_PLANE, "version": "1.34.3"}}
     assert found(states={**LIVE, "n1": older}, folder=tmp_path) == [
         block(
             "kubernetes_version_differs",
@@ -319,7 +321,7 @@ def test_different_kubernetes_and_kubespray_versions_block(tmp_path: Path) -> No
 
 
 def test_fix_suggests_upgrade_cluster_without_a_state_file() -> None:
-    older = {**RUNS, "control_plane": {**HEAD, "version": "1.34.3"}}
+    older = {**RUNS, "control_plane": {**CONTROL_PLANE, "version": "1.34.3"}}
     (problem,) = found(states={**LIVE, "n1": older})
     assert problem["fix"].endswith(
         "one minor release at a time, run on the control node:\n  ansible-playbook k8n.cluster.kubespray -b -e "
@@ -350,7 +352,7 @@ def test_checks_are_unknown_without_settings_or_a_readable_state_file(tmp_path: 
 def test_template_from_a_host_never_enters_a_message_or_fix() -> None:
     template = "{{ lookup('pipe', 'evil') }}"
     hostile = {"version": template, "cluster_name": template, "etcd": [f"https://{template}:2379"]}
-    said = found(states={**LIVE, "n1": {**RUNS, "control_plane": {**HEAD, **hostile}}})
+    said = found(states={**LIVE, "n1": {**RUNS, "control_plane": {**CONTROL_PLANE, **hostile}}})
     assert {each["id"]: "evil" in each["fix"] + each["message"] for each in said} == {
         "kubernetes_version_differs": False,
         "cluster_setting_changed": False,
@@ -359,7 +361,8 @@ def test_template_from_a_host_never_enters_a_message_or_fix() -> None:
 
 
 @pytest.mark.parametrize(
-    "strange", [{"control_plane": "x"}, {"control_plane": {**HEAD, "pods": ["x"]}, "networks": 5}]
+    "strange",
+    [{"control_plane": "x"}, {"control_plane": {**CONTROL_PLANE, "pods": ["x"]}, "networks": 5}],
 )
 def test_malformed_host_state_is_ignored(strange: dict[str, Any]) -> None:
     assert found(states={"n1": strange}) == []

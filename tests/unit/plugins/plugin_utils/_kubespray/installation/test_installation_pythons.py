@@ -115,7 +115,7 @@ def test_discovery_skips_duplicate_and_broken_interpreters(tmp_path: Path) -> No
     assert not [path for path in found if path.startswith(str(tmp_path / "python3."))]
 
 
-def made_up(folder: Path, code: str = "pass") -> Path:
+def fake_python(folder: Path, code: str = "pass") -> Path:
     """Create a Python wrapper that runs `code` first and reports itself as a base interpreter, not a venv."""
     program = folder / "python3.12"
     code = f"import sys; {code}; sys._base_executable = '{program}'; exec(sys.argv[3])"
@@ -126,7 +126,7 @@ def made_up(folder: Path, code: str = "pass") -> Path:
 
 def test_discovery_honours_pyenv_root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "versions" / "3.12.1" / "bin").mkdir(parents=True)
-    program = made_up(tmp_path / "versions" / "3.12.1" / "bin")
+    program = fake_python(tmp_path / "versions" / "3.12.1" / "bin")
     monkeypatch.setenv("PYENV_ROOT", str(tmp_path))
     assert str(program) in [each.path for each in pythons.on_this_machine("")]
 
@@ -142,7 +142,7 @@ def test_discovery_honours_pyenv_root(tmp_path: Path, monkeypatch: pytest.Monkey
 def test_unusual_python_build_is_used_only_if_given_explicitly(
     unusual: str, tmp_path: Path
 ) -> None:
-    program = made_up(tmp_path, unusual)
+    program = fake_python(tmp_path, unusual)
     assert str(program) not in [each.path for each in pythons.on_this_machine(str(tmp_path))]
     named = pythons.probe(str(program))
     assert named is not None

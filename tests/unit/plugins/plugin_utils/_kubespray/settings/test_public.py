@@ -35,7 +35,7 @@ downloads:
   argocd: {enabled: true, file: true, url: "{{ argocd_install_url }}"}
   coredns: {enabled: true, container: true, repo: "{{ coredns_image_repo }}", tag: v1}
 """
-CLOSED = {
+OFFLINE = {
     "argocd_install_url": "{{ files_repo }}/raw.githubusercontent.com/argo-cd/v{{ argocd_version }}/install.yaml",
     "azure_csi_image_repo": "{{ registry_host }}/oss/kubernetes-csi",
     "github_url": "{{ files_repo }}/github.com",
@@ -60,7 +60,7 @@ PUBLIC = [
     "inventory",
     [
         {},
-        {**PLACES, **CLOSED, "k8n_images": {"coredns/coredns:v1": "sha256:1"}},
+        {**PLACES, **OFFLINE, "k8n_images": {"coredns/coredns:v1": "sha256:1"}},
         # Kubespray's sample inventory overrides each file's URL rather than each server's.
         {**PLACES, "etcd_download_url": "{{ files_repo }}/github.com/etcd.tar.gz"},
     ],
@@ -72,14 +72,14 @@ def test_bundle_downloads_from_the_public_urls(
     root = write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})
     found = public(values(**inventory), root)
     assert addresses(found) == PUBLIC
-    assert closed(found, root) == CLOSED
+    assert closed(found, root) == OFFLINE
 
 
 def test_offline_mirror_uses_the_same_paths_as_the_public_urls(
     write: Callable[..., Path], values: Make
 ) -> None:
     write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})
-    assert addresses(values(**PLACES, **CLOSED)) == [
+    assert addresses(values(**PLACES, **OFFLINE)) == [
         "http://10.0.0.5:8080/github.com/etcd.tar.gz",
         "http://10.0.0.5:8080/raw.githubusercontent.com/argo-cd/v3/install.yaml",
         "10.0.0.5:5000/coredns/coredns:v1",
@@ -109,6 +109,6 @@ def test_custom_mirror_becomes_an_offline_path_without_credentials(
     root = write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})
     found = values(github_url=own, my_mirror="https://me:s3cret@mirror.example.com")
     assert closed(found, root) == {
-        **CLOSED,
+        **OFFLINE,
         "github_url": "{{ files_repo }}/mirror.example.com/github",
     }
