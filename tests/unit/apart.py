@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The Ansible that is installed, apart from whatever its user has set: with this collection, and a HOME of its own.
+"""Run the installed Ansible in isolation from the user's settings, with this collection and its own HOME.
 
-A folder's own collections, such as a made-up Kubespray, come first.
+Collections in the test's directory, such as a fake Kubespray, take precedence.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ CHECKOUT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
 
 
 def environment(folder: Path, **more: str) -> dict[str, str]:
-    """What such an Ansible runs with."""
+    """Return the environment for an isolated Ansible run. Under `make check`, skip the test instead."""
     if QUICK:
         pytest.skip("It starts an Ansible process, which is too slow for `make check`.")
     kept = {key: value for key, value in os.environ.items() if not key.startswith("ANSIBLE_")}
@@ -38,12 +38,12 @@ def environment(folder: Path, **more: str) -> dict[str, str]:
 
 
 def ansible(folder: Path, *arguments: str, **more: str) -> subprocess.CompletedProcess[str]:
-    """Run `ansible` with these words in a folder; what it prints, errors as well, is its stdout."""
+    """Run `python -m ansible` with these arguments in `folder`. stderr is merged into stdout."""
     return run(folder, [sys.executable, "-m", "ansible", *arguments], **more)
 
 
 def run(folder: Path, command: Sequence[str], **more: str) -> subprocess.CompletedProcess[str]:
-    """Run a command that runs Ansible likewise."""
+    """Run any command in the isolated Ansible environment."""
     return subprocess.run(
         command,
         cwd=folder,

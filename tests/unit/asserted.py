@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which findings a file of tests wants to be made."""
+"""Find out which findings a test file asserts."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ _SEVERITIES = frozenset({"block", "warn"})
 
 
 def findings(source: str) -> set[str]:
-    """The words that stand beside a severity in a test, or in what a test of the file uses.
+    """Return the strings that appear next to a severity in a test, or in a definition that a test uses.
 
-    That is how a test writes down a finding: warn("forks_low", ...), {"id": "forks_low", "severity": "warn"},
-    ("forks_low", "warn") or, of a report, checks["forks_low"]["problems"]. A check that a test only wants to be passed,
-    skipped or unknown has no severity.
+    Tests write a finding as warn("forks_low", ...), {"id": "forks_low", "severity": "warn"}, ("forks_low", "warn") or,
+    for a report, checks["forks_low"]["problems"]. A check that a test only expects to be passed, skipped or unknown has
+    no severity.
     """
     tree = ast.parse(source)
     named: dict[str, ast.AST] = {}
@@ -48,9 +48,10 @@ def findings(source: str) -> set[str]:
 
 
 def _beside_a_severity(node: ast.AST) -> Iterator[str]:
-    """The texts of a call of block or warn, or of a sequence or mapping that has a severity among its own.
+    """Yield the strings in this node that may be the ID of an asserted finding.
 
-    And the check whose problems are taken out of a report.
+    They are the first argument of block() or warn(), the items of a sequence or mapping that contains a severity, and
+    the key in report[key]["problems"].
     """
     if isinstance(node, ast.Subscript) and isinstance(node.value, ast.Subscript):
         if "problems" in _texts([node.slice]):

@@ -31,7 +31,7 @@ def inventory(servers, members, workers):
 
 
 def probe(groups, host, leader, cordoned=(), down=()):
-    """The result of cluster_probe."""
+    """Return a simulated cluster_probe result for the host."""
     if host in down:
         return {"unreachable": True, "msg": "No route to host"}
     found = {**copy.deepcopy(TEMPLATE), "clock": int(time.time())}
@@ -64,7 +64,7 @@ def probe(groups, host, leader, cordoned=(), down=()):
 
 
 def traffic(host):
-    """The result of a workload test that passed."""
+    """Return the result of a workload test that passed."""
     sent = {
         "kind": "kubelet", "source": host, "target": host, "address": host, "port": 0, "attempts": 1, "failed": 0,
         "error": "",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The variables of a one-host cluster under the real Kubespray."""
+"""Build the variables of a one-host cluster with the real Kubespray's defaults."""
 
 from __future__ import annotations
 

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The real Kubespray, for the few unit tests that read it: that of tests/setup.sh, or the user's own.
+"""Locate the real Kubespray for the unit tests that read it: from tests/setup.sh, or the user's own.
 
-They have its folder from here, since Ansible must find none in unit tests.
+Tests take its path from here, because Ansible itself must not find a Kubespray in unit tests.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from ..sessions import _environment
 from .apart import CHECKOUT, QUICK
 
 NAME = _environment.KUBESPRAY
-# Where setup would put it if there is none, for tests that are skipped.
+# If Kubespray is not installed, this is the path that setup would use, and the tests are skipped.
 ROOT = _environment.installed_kubespray() or _environment.COLLECTIONS / NAME
 COLLECTIONS = ROOT.parents[2]
 needs_kubespray = pytest.mark.skipif(
@@ -25,9 +25,9 @@ needs_kubespray = pytest.mark.skipif(
     reason="Kubespray is not installed; `make setup` says how it gets there.",
 )
 
-# With all of its releases.
+# Kubespray's git repository, with all release tags.
 REPOSITORY = CHECKOUT.resolve() / ".cache" / "kubespray.git"
-# A copy of one release has no other tags.
+# A clone of a single release lacks the other tags.
 needs_tags = pytest.mark.skipif(
     QUICK
     or subprocess.run(

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real etcd members on loopback addresses, with kubeadm's file layout. The kubelet, crictl and kubectl are mocks."""
+"""Run real etcd members on loopback addresses, with kubeadm's file layout.
+
+The kubelet, crictl and kubectl are mocks.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ _CRICTL = (
 
 
 class Host:
-    """One control plane host below root."""
+    """A control plane host whose files are in the directory `root`."""
 
     def __init__(self, root: Path, address: str) -> None:
         self.root, self.address = root, address
@@ -33,7 +36,7 @@ class Host:
         self.certificate, self.key = root / "ssl/etcd/ca.crt", root / "ssl/etcd/ca.key"
 
     def install(self, binaries: Path, ssl: Path, members: str) -> None:
-        # Fails if something else listens there.
+        # Fail early if the port is already in use.
         socket.create_server((self.address, 2379)).close()
         shutil.copytree(ssl, self.root / "ssl")
         for name in ("bin", "manifests"):
@@ -88,8 +91,8 @@ class Host:
 
 @contextmanager
 def cluster(root: Path, binaries: Path, count: int) -> Iterator[list[Host]]:
-    """Members n1, n2 and so on, with their inventory in root/hosts.json."""
-    # The ports are fixed, and `make test` runs the unit tests twice in parallel.
+    """Start the members n1, n2 and so on, and write their inventory to root/hosts.json."""
+    # Derive the addresses from the PID: the ports are fixed, and `make test` runs the unit tests twice in parallel.
     network = f"127.{os.getpid() // 256 % 250 + 1}.{os.getpid() % 256}"
     hosts = [Host(root / f"n{number}", f"{network}.{number}") for number in range(1, count + 1)]
     _certificates(root / "ssl", ["127.0.0.1", *(host.address for host in hosts)])

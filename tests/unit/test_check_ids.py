@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""No id of a check is written anywhere that the registry does not know: in code, playbooks, roles, YAML, documents."""
+"""Check that every check ID in the code, playbooks, roles and documentation is in the registry."""
 
 from __future__ import annotations
 
@@ -28,20 +28,20 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings impor
 from ansible_collections.k8n.cluster.tests.unit import plugin_files
 
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
-# Its words are no ids.
+# This file is skipped, because it contains misspelt IDs on purpose.
 OWN_NAME = Path(__file__).name
 FOLDERS = ("changelogs", "docs", "extensions", "playbooks", "plugins", "roles", "tests")
 SUFFIXES = {".py", ".yml", ".yaml", ".md", ".rst", ".j2", ".sh"}
-# Words as near to an id as a slip of the pen, that mean something else.
+# Words that look like a misspelt check ID, but mean something else.
 OTHER_WORDS = {
-    "etcd_member",  # whether a host is one
-    "node_taints",  # a variable of Kubespray
+    "etcd_member",  # a flag for hosts that are etcd members
+    "node_taints",  # a Kubespray variable
     "on_control_plane",  # a function
-    "package_broken",  # a fault of the lab
-    "tmp_path",  # a fixture of pytest
-    "out_path",  # an argument of Ansible's connections
-    "kernel_lo", "kernel_ll", "ncontrol_plane",  # parts of made-up names in tests
-    # What tests misspell on purpose.
+    "package_broken",  # the name of a lab fault
+    "tmp_path",  # a pytest fixture
+    "out_path",  # an argument of Ansible's connection plugins
+    "kernel_lo", "kernel_ll", "ncontrol_plane",  # fragments of test data
+    # Deliberate misspellings in tests.
     "even_etdc", "memory_lo", "sudo_slo", "sudo_slwo", "swp_on", "zone_los",
     *formerly(),
 }  # fmt: skip
@@ -50,7 +50,7 @@ WORD = re.compile(r"(?<![\w.])[a-z][a-z0-9]*(?:_[a-z0-9]+)+(?![\w(])")
 
 
 def texts() -> Iterator[tuple[str, str]]:
-    """Every text of the collection with its path."""
+    """Yield the path and content of every text file in the collection."""
     for path in (ROOT / name for name in ("README.md", "CONTRIBUTING.md")):
         yield path.name, path.read_text(encoding="utf-8")
     for folder in FOLDERS:
@@ -60,7 +60,7 @@ def texts() -> Iterator[tuple[str, str]]:
 
 
 def slips(one: str, other: str) -> int:
-    """How many letters are wrong, missing, too many or swapped; 3 for more than 2."""
+    """Return the edit distance (wrong, missing, extra or swapped letters), capped at 3."""
     if abs(len(one) - len(other)) > 2:
         return 3
     before: list[int] = []
@@ -88,12 +88,12 @@ def slips(one: str, other: str) -> int:
         ("hostname_low", "memory_low", 3),
     ],
 )
-def test_slips_of_the_pen_are_counted(one: str, other: str, number: int) -> None:
+def test_edit_distance_is_counted(one: str, other: str, number: int) -> None:
     assert slips(one, other) == number
 
 
 def test_no_id_is_misspelt_anywhere() -> None:
-    # A word of one part, such as options, is near to too many others.
+    # Skip IDs without an underscore, such as `options`, which resemble too many other words.
     ids = [name for name in REGISTRY if "_" in name]
     places: dict[str, str] = {}
     for path, text in texts():
@@ -109,7 +109,7 @@ def test_no_id_is_misspelt_anywhere() -> None:
     assert sorted(found) == []
 
 
-def test_what_a_judge_says_is_said_of_a_check() -> None:
+def test_every_finding_in_the_code_uses_a_registered_id() -> None:
     said: dict[str, str] = {}
     for path in sorted((ROOT / "plugins").rglob("*.py")):
         tree = ast.parse(path.read_text(encoding="utf-8"))
@@ -134,27 +134,27 @@ def test_what_a_judge_says_is_said_of_a_check() -> None:
 
 
 def named_in(text: str) -> Iterator[str]:
-    """The keys of k8n_checks, as a mapping in one line or in several."""
+    """Yield the keys of every k8n_checks mapping in the text, in flow or block style."""
     for inside in re.findall(r"""k8n_checks["']?: *\{([^{}]*)\}""", text):
         yield from re.findall(r"""["']?(\w+)["']?:""", inside)
     for inside in re.findall(r"^ *k8n_checks:.*\n((?: +\w+: .*\n)+)", text, re.MULTILINE):
         yield from re.findall(r"^ +(\w+):", inside, re.MULTILINE)
 
 
-def test_examples_of_levels_name_checks() -> None:
+def test_k8n_checks_examples_use_registered_ids() -> None:
     found = {name: path for path, text in texts() for name in named_in(text)}
     assert len(found) > 10
     known = REGISTRY.keys() | OTHER_WORDS | {"checks", "description", "fault", "type"}
     assert {name: path for name, path in found.items() if name not in known} == {}
 
 
-def test_levels_are_found_in_both_forms() -> None:
+def test_k8n_checks_keys_are_found_in_flow_and_block_style() -> None:
     assert [*named_in("""-e '{"k8n_checks": {"a_b": "off", "c": "warn"}}'""")] == ["a_b", "c"]
     assert [*named_in("k8n_checks:   # id\n  a_b: off\n  c: warn\nd: e\n")] == ["a_b", "c"]
 
 
 def described(module: str) -> set[str]:
-    """The ids that the documentation of a module's result names."""
+    """Return the check IDs that a module's RETURN documentation lists."""
     returned = yaml.safe_load(plugin_files.imported("modules", module).RETURN)
     return set(re.findall(r"\bV\((\w+)\)", str(returned["problems"]["contains"]["id"])))
 
@@ -170,16 +170,16 @@ def ids(checks: tuple[Check, ...], *more: str) -> set[str]:
         # Only node_probe tries other become methods.
         ("sudo_check", ids(OF_SUDO) - {"become_failed"}),
         ("ssh_latency", ids(OF_LOGIN, "probe_failed")),
-        # Of members that are not known the task fails.
+        # If the members are unknown, the task fails instead of reporting this check.
         ("quorum", ids(OF_QUORUM) - {"etcd_members"}),
         ("kubespray_settings", ids(downloads.CHECKS + wrong.CHECKS + evaluate.CHECKS)),
     ],
 )
-def test_the_documentation_of_a_result_names_its_checks(module: str, wanted: set[str]) -> None:
+def test_module_documents_exactly_its_check_ids(module: str, wanted: set[str]) -> None:
     assert described(module) == wanted
 
 
-def test_the_documentation_of_every_result_names_no_other() -> None:
+def test_no_module_documents_an_unregistered_id() -> None:
     found = {}
     for path in sorted((ROOT / "plugins" / "modules").rglob("*.py")):
         if re.search(
@@ -195,7 +195,7 @@ ROW = re.compile(
 )
 
 
-def test_tables_of_the_guides_say_what_the_registry_says() -> None:
+def test_tables_in_the_docs_match_the_registry() -> None:
     rows: dict[str, dict[str, str]] = {}
     for path in sorted((ROOT / "docs").glob("*.md")):
         for names, severities in ROW.findall(path.read_text(encoding="utf-8")):

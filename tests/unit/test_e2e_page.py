@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The result pages in .cache after some of the end-to-end tests or benchmarks have run."""
+"""Test the result pages in .cache after a partial run of the end-to-end tests or benchmarks."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from ansible_collections.k8n.cluster.tests.bench.kubespray import page as bench
 from ansible_collections.k8n.cluster.tests.e2e import _measured
 
 
-def test_a_run_replaces_only_what_it_has_measured_again(
+def test_run_replaces_only_the_rows_that_it_measured_again(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     page = tmp_path / ".cache" / "e2e.md"
     monkeypatch.setattr(_measured, "PAGE", page)
 
     def measure(day: str, *runs: tuple[str, str]) -> None:
-        """In a new clone: nothing is noted there but this."""
+        """Simulate a fresh clone that has only these results, and update the page."""
         (tmp_path / day).mkdir()
         monkeypatch.setattr(_measured, "RESULTS", tmp_path / day)
         numbers = {"hosts": 1, "seconds": 61, "tasks": 9, "changed": 2}

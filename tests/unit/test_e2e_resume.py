@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`make e2e-all` resumes by stage, and repeats everything after a change of the source."""
+"""Test that `make e2e-all` resumes by stage, and repeats everything after a source change."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def life(): pass
 """
 
 
-def test_resume(tmp_path):
+def test_passed_tests_are_skipped_until_the_source_changes(tmp_path):
     (tmp_path / "conftest.py").write_text(CONFTEST.format(_passed.__file__))
     for name, fixture in (("stages", "life"), ("variant", "")):
         (tmp_path / f"test_{name}.py").write_text(

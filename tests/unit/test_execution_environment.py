@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The definition of the execution environment; its image is built by nox -s execution-environment."""
+"""Check the definition of the execution environment. `nox -s execution-environment` builds the image."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ansible_collections.k8n.cluster.tests.unit import apart
 DEFINITION = "extensions/execution_environment/execution-environment.yml"
 
 
-def test_it_has_the_tested_kubespray() -> None:
+def test_definition_pins_the_tested_kubespray() -> None:
     text = (apart.CHECKOUT / DEFINITION).read_text(encoding="utf-8")
     _ours, kubespray = yaml.safe_load(text)["dependencies"]["galaxy"]["collections"]
     assert (kubespray["name"], kubespray["version"]) == (

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each finding of the table of faults has a cure, and a cure takes its commands out of the fix that is reported."""
+"""Check that each finding in the fault table has a `cure`, which takes its commands from the reported fix."""
 
 from __future__ import annotations
 
@@ -43,13 +43,13 @@ def test_each_finding_has_a_cure(fault: table.Fault, find: table.Expected) -> No
         ),
     ],
 )
-def test_what_is_no_cure(row: dict[str, Any] | None, mistake: str) -> None:
+def test_invalid_cure_is_rejected(row: dict[str, Any] | None, mistake: str) -> None:
     with pytest.raises(cure.CureError) as caught:
         cure.parsed(row, "here")
     assert str(caught.value) == mistake
 
 
-def test_a_cure_takes_what_it_runs_and_sets_out_of_the_fix() -> None:
+def test_cure_extracts_its_command_and_settings_from_the_fix() -> None:
     read = cure.parsed(
         {
             "take": r"run: (.+?); set (\w+): (\d+)",
@@ -63,7 +63,7 @@ def test_a_cure_takes_what_it_runs_and_sets_out_of_the_fix() -> None:
     )
 
 
-def test_a_cure_that_is_not_in_the_fix_is_none() -> None:
+def test_cure_whose_pattern_is_not_in_the_fix_is_rejected() -> None:
     with pytest.raises(cure.CureError) as caught:
         cure.parsed({"take": "run: (.+)", "run": r"\1"}, "here").of("Look at it.")
     assert str(caught.value) == "'run: (.+)' is not in the fix 'Look at it.'"

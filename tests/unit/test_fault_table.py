@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The table of faults is complete, and its README is what it says."""
+"""Check that the fault table is complete, and that its README is up to date."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ SEAMS = table.seams()
 FOUND = {find.id for fault in FAULTS for find in fault.finds}
 
 
-def test_the_page_is_what_the_table_says() -> None:
+def test_readme_matches_the_table() -> None:
     wanted = table.page(FAULTS, SEAMS)
     assert table.PAGE.read_text(encoding="utf-8") == wanted, "run python docs/generate.py"
 
@@ -30,14 +30,14 @@ def test_every_fault_of_the_lab_is_in_the_table() -> None:
     }
 
 
-def test_every_check_of_preflight_has_a_fault_or_says_where_else_it_is_tested() -> None:
+def test_every_preflight_check_has_a_fault_or_names_another_test() -> None:
     checks = {check.id for check in REGISTRY.values() if check.place not in (DEPLOYED, ASSERTION)}
     elsewhere = [seam["check"] for seam in SEAMS]
     assert sorted(checks - FOUND) == sorted(elsewhere)
 
 
 @pytest.mark.parametrize("seam", SEAMS, ids=lambda seam: seam["check"])
-def test_a_seam_is_tested_where_the_table_says(seam: dict[str, str]) -> None:
+def test_check_without_a_fault_is_asserted_in_the_named_test_file(seam: dict[str, str]) -> None:
     source = (table.ROOT / seam["test"]).read_text(encoding="utf-8")
     assert seam["check"] in asserted.findings(source)
     if "recorded" in seam:
@@ -65,11 +65,11 @@ def test_a_seam_is_tested_where_the_table_says(seam: dict[str, str]) -> None:
         ("# a_check is made elsewhere\ndef test_it(): pass", False),
     ],
 )
-def test_what_counts_as_a_finding_that_a_test_wants(source: str, wanted: bool) -> None:
+def test_asserted_findings_are_recognized_in_test_source(source: str, wanted: bool) -> None:
     assert ("a_check" in asserted.findings(source)) is wanted
 
 
-def test_hosts_have_names_and_addresses_of_their_own() -> None:
+def test_host_names_and_addresses_are_unique() -> None:
     hosts = [host for fault in FAULTS for host in fault.hosts.items()]
     for values in zip(*hosts, strict=True):
         assert len(set(values)) == len(hosts)
@@ -85,7 +85,7 @@ def test_hosts_have_names_and_addresses_of_their_own() -> None:
         ("a (b)", "a (b)", True),
     ],
 )
-def test_three_dots_stand_for_anything_and_nothing_else_does(
+def test_only_an_ellipsis_is_a_wildcard_in_expected_messages(
     wanted: str, message: str, fits: bool
 ) -> None:
     expected = table.Expected("some_check", "warn", wanted, "Fix it.")
@@ -93,7 +93,9 @@ def test_three_dots_stand_for_anything_and_nothing_else_does(
     assert (expected.differences(problem) == []) is fits
 
 
-def test_a_script_may_have_its_row_itself(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_script_can_declare_its_findings_in_its_header(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(table, "SCRIPTS", tmp_path)
     monkeypatch.setattr(table, "_read", lambda: {"faults": []})
     head = "#!/bin/sh\n# SPDX-License-" + "Identifier: none\n# It is broken.\n"

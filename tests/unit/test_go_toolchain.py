@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where the programs of the end-to-end tests cannot be built, the tests say what is missing and how to get it."""
+"""Test the advice that is printed if the toolchain for building the end-to-end binaries is missing."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ NO_COMPILER = "gcc not found, which runc is built with; `make setup` installs it
     ("programs", "said"),
     [
         ({"gcc": "", "pkg-config": ""}, NO_GO),
-        # That of Debian 12.
+        # The Go version of Debian 12.
         ({"go": "go version go1.19.8 linux/amd64", "gcc": "", "pkg-config": ""}, NO_GO),
         ({"go": "go version go1.24.0 linux/amd64", "pkg-config": ""}, NO_COMPILER),
         ({"go": "go version go1.24.0 linux/amd64", "gcc": "", "pkg-config": ""}, None),
         ({"go": "go version go2.0 linux/amd64", "gcc": "", "pkg-config": ""}, None),
     ],
 )
-def test_what_is_missing(
+def test_missing_or_old_tools_are_reported(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, programs: dict[str, str], said: str | None
 ) -> None:
     for name, prints in programs.items():
@@ -43,7 +43,7 @@ def test_what_is_missing(
     ("asked", "taken"),
     [
         ("v3.5.23", "v3.5.23"),
-        # Kubespray upgrades no etcd that is older than this one.
+        # Kubespray refuses to upgrade an etcd that is older than v3.5.26, so a later patch is chosen.
         ("v3.5.26", "v3.5.33"),
         ("v3.4.9", "v3.4.1"),
         ("v3.7.0", "v3.6.4"),
@@ -51,7 +51,7 @@ def test_what_is_missing(
     ],
     ids=["served", "a later patch", "below", "below another minor", "above"],
 )
-def test_the_nearest_version_of_a_module_is_taken(
+def test_nearest_available_module_version_is_used(
     monkeypatch: pytest.MonkeyPatch, asked: str, taken: str
 ) -> None:
     served = ["v3.4.1", "v3.5.11", "v3.5.23", "v3.5.33", "v3.5.36", "v3.6.0-rc.1", "v3.6.4"]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The tests' images are made of packages from the mirror that this machine's apt is set up for."""
+"""Test that the lab images use packages from the mirror in this machine's apt configuration."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ deb [signed-by="/usr/share/keyrings/debian-archive-keyring.gpg"] http://mirror.e
 
 
 @pytest.mark.parametrize(("listed", "written"), [(LISTED, [WRITTEN]), ("", [])])
-def test_another_release_from_the_same_mirror(
+def test_sources_of_another_debian_release_use_the_same_mirror(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, listed: str, written: list[str]
 ) -> None:
     monkeypatch.syspath_prepend(str(apart.CHECKOUT / "tests" / "lab"))

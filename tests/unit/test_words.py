@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The words that CONTRIBUTING.md has in bold in its list are in no file of the repository but that list."""
+"""Check that no file uses a banned word: one that is bold in the word list of CONTRIBUTING.md."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ NEVER = re.findall(
     LIST.findall((ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8"))[0],
     re.MULTILINE,
 )
-# These name a deprecated option of preflight_report, which is a form of the list's first word.
+# These files name a deprecated option of preflight_report, which is a form of the first banned word.
 WITH_OLD_OPTION = {
     "preflight_report.py",
     "released_names.yml",
@@ -29,18 +29,18 @@ WITH_OLD_OPTION = {
     "changelog.yaml",
     "CHANGELOG.rst",
 }
-# What belongs to tools and not to the repository, where there is no git to ask.
+# Tool directories to skip, in case git is not available to list the files.
 TOOLS = {".git", ".cache", ".nox", ".venv", ".mypy_cache", ".pytest_cache", ".ruff_cache", "__pycache__"}  # fmt: skip
 
 
 def found(text: str) -> list[str]:
-    """The words of the list in a text, also as -s, -ed and -ing, in a name, and with a line break between them."""
+    """Return the banned words in a text, also with -s, -ed or -ing, inside names, or split across lines."""
     phrases = "|".join(r"[\W_]+".join(map(re.escape, phrase.split())) for phrase in NEVER)
     return re.findall(rf"(?<![a-z])(?:{phrases})(?:s|ed|ing)?(?![a-z])", text, re.IGNORECASE)
 
 
 def files() -> Iterator[Path]:
-    """All files of the repository; a copy of it without git has no others."""
+    """Yield the tracked files, or all files if this copy is not a git repository."""
     run = subprocess.run(["git", "ls-files", "-z"], cwd=ROOT, capture_output=True, check=False)
     names = [Path(name) for name in run.stdout.decode().split("\0") if name]
     tracked = names or [path.relative_to(ROOT) for path in ROOT.rglob("*")]
@@ -49,12 +49,12 @@ def files() -> Iterator[Path]:
             yield name
 
 
-def test_no_file_has_a_word_of_the_list() -> None:
+def test_no_file_contains_a_banned_word() -> None:
     wrong = {}
     names = list(files())
     for name in names:
         raw = (ROOT / name).read_bytes()
-        # A picture may have any letters in it.
+        # Skip binary files, which can contain any byte sequence.
         text = "" if b"\0" in raw else raw.decode("utf-8", "replace")
         if name == Path("CONTRIBUTING.md"):
             text = LIST.sub("", text)
@@ -67,7 +67,7 @@ def test_no_file_has_a_word_of_the_list() -> None:
 
 
 @pytest.mark.parametrize("phrase", NEVER)
-def test_a_word_of_the_list_is_found_however_it_is_written(phrase: str) -> None:
+def test_banned_word_is_found_in_every_form(phrase: str) -> None:
     broken = phrase.replace(" ", "\n    # ")
     for text in (
         phrase,
@@ -80,6 +80,6 @@ def test_a_word_of_the_list_is_found_however_it_is_written(phrase: str) -> None:
         assert len(found(f"a {text} b")) == 1, text
 
 
-def test_a_longer_word_is_another_one() -> None:
+def test_longer_word_that_contains_a_banned_word_is_allowed() -> None:
     assert NEVER
     assert not found(f"recom{NEVER[0]}ed a{NEVER[0]} {NEVER[0]}icant")

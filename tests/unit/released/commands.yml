@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The arguments of ansible-playbook in the manuals of all releases.
+# The ansible-playbook arguments that the manuals of all releases document.
 - -i cluster.k8n.yml -u admin -b k8n.cluster.audit
 - -i hosts.yaml -b k8n.cluster.adopt
 - -i hosts.yaml -b k8n.cluster.audit

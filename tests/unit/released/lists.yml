@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Sample lists, by the first release that read them, with the hosts that it read. Each character is one byte.
+# Sample host lists with the expected hosts, grouped by the first release that could parse them. In `file`, each
+# character is one byte.
 0.1.0:
   - file: "\xEF\xBB\xBF# all nodes\r\n10.1.1.1 b,10.1.1.2 # two\r\n\r\n10.1.1.3,\r\n"
     hosts: 10.1.1.1 b=10.1.1.2 10.1.1.3

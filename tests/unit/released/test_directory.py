@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster directory that release 0.3.0 wrote, after an upgrade of eight hosts. state/ is its .k8n."""
+"""Test a cluster directory that release 0.3.0 wrote after upgrading eight hosts. state/ is its .k8n."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def stored(name):
     return (RELEASED / f"state/{name}.json").read_text()
 
 
-def test_the_state_files_open_whole(directory):
+def test_state_files_load_without_loss(directory):
     assert deployed.STATE.read(directory).text() == stored("deployed")
     assert drift.STATE.dumps({"hosts": drift.STATE.read(directory)}) == stored("hosts")
     assert recorded.STATE.dumps(recorded.STATE.read(directory)._asdict()) == stored("settings")

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The documented commands and the sample lists of each release still work. No host is contacted.
+"""Test that the documented commands and sample lists of each release still work. No host is contacted.
 
-At a release, run this file as a script to add the manual's commands.
+For a new release, run this file as a script to add the manual's commands.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ FILES = {
     "staging.yml": "k8n_nodes: 10.10.9.2-4",
     "proxy.yml": "{}",
 }
-# What a script passes to every command, because up got it.
+# Options that a script may pass to every command, because it passed them to `up`.
 SHARED = (
     "",
     "-e @with-file.yml",
@@ -67,7 +67,7 @@ def recorded():
 
 @pytest.fixture
 def errors(tmp_path, monkeypatch):
-    """What the first task reports of a command line, if the playbook changes hosts."""
+    """Return a function that lists the errors that a playbook's first task reports for a command line."""
     directory = tmp_path / "prod"
     directory.mkdir()
     monkeypatch.chdir(directory)
@@ -98,7 +98,7 @@ def errors(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("shared", SHARED)
-def test_documented_commands(errors, shared):
+def test_documented_commands_are_still_accepted(errors, shared):
     assert len(recorded()) > 50
     assert {line: found for line in recorded() if (found := errors(f"{shared} {line}"))} == {}
 
@@ -119,7 +119,7 @@ def test_an_option_that_contradicts_the_inventory_is_refused(errors, option):
 
 
 @pytest.mark.parametrize("sample", LISTS)
-def test_sample_lists(tmp_path, sample):
+def test_sample_lists_are_still_parsed(tmp_path, sample):
     (tmp_path / "list").write_bytes(sample["file"].encode("latin-1"))
     mistakes = Mistakes()
     nodes = read_nodes(read_nodes_file("list", tmp_path, mistakes), mistakes)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each upstream requirement and sample variable has a decision: the checks that cover it, or why none does."""
+"""Check that each upstream requirement and sample variable lists its checks, or a reason for having none."""
 
 from __future__ import annotations
 
@@ -68,19 +68,19 @@ def test_every_sample_variable_has_a_decision(sample):
 
 
 @needs_tags
-def test_every_decision_is_about_a_sample_variable(sample):
+def test_every_decision_matches_a_sample_variable(sample):
     names = dict(ASSIGNMENT.findall(sample))
     assert [each for each in PATTERNS if not any(fnmatchcase(name, each) for name in names)] == []
 
 
 @needs_tags
-def test_every_page_on_a_plugin_a_runtime_or_a_system_has_decisions():
+def test_every_cni_cri_and_os_page_has_decisions():
     pages = set(git("ls-tree", "-r", "--name-only", TAG, "docs", "README.md").splitlines())
     wanted = {each for each in pages if re.match(r"docs/(CNI|CRI|operating_systems)/.*\.md$", each)}
     assert wanted <= {each for each in REQUIREMENTS if each.endswith(".md")} <= pages
 
 
-def test_a_decision_is_known_checks_or_a_reason():
+def test_every_decision_is_a_list_of_known_checks_or_a_reason():
     decisions = [row.get("checks") or row["why"] for row in VARIABLES]
     decisions += [each for page in REQUIREMENTS.values() for each in page.values()]
     assert all(decisions)
@@ -92,7 +92,7 @@ def test_a_decision_is_known_checks_or_a_reason():
     }
 
 
-def test_a_variable_that_is_said_to_have_a_format_has_one():
+def test_variable_listed_under_setting_invalid_has_a_format():
     known = {name for _used, table in FORMATS for names in table.values() for name in names.split()}
     rows = [row for row in VARIABLES if "setting_invalid" in row.get("checks", ())]
     assert {name for row in rows for name in row["variables"].split()} - known == set()
