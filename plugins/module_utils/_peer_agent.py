@@ -103,7 +103,7 @@ class Echo(threading.Thread):
                         self._serve(self._listeners[number])
                 except OSError:
                     self._drop(number)
-            self._make_room()
+            self._limit_connections()
 
     def _serve(self, listener: socket.socket) -> None:
         if listener.type == socket.SOCK_DGRAM:
@@ -118,7 +118,7 @@ class Echo(threading.Thread):
         self._served[connection.fileno()] = connection, time.monotonic()
         self._poll.register(connection, select.POLLIN)
 
-    def _make_room(self) -> None:
+    def _limit_connections(self) -> None:
         """At the connection limit, drop idle clients and stop accepting.
 
         A client in the backlog only waits, whereas closing an active one would fail its probe.

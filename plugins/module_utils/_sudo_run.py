@@ -73,7 +73,7 @@ def run_sudo(
             pass_fds=(slave,) if tty else (),
             env=dict(os.environ, LC_ALL="C"),
         )
-        returncode, output = _converse(process, password, started + timeout)
+        returncode, output = _communicate(process, password, started + timeout)
     finally:
         if tty:
             os.close(master)
@@ -99,7 +99,7 @@ def asked(output: bytes, password: str | None) -> str:
     return line.replace(password, "********") if password else line
 
 
-def _converse(
+def _communicate(
     process: subprocess.Popen[bytes], password: str | None, deadline: float
 ) -> tuple[int | None, bytes]:
     """Send the password, and read the output until sudo exits or the deadline passes."""

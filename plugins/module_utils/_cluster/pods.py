@@ -52,12 +52,12 @@ def keep(pod: Any) -> dict[str, Any]:
     wanted = ("name", "labels", "ownerReferences", "deletionTimestamp")
     return {
         "metadata": {key: metadata[key] for key in wanted if key in metadata},
-        "spec": {"nodeName": spec.get("nodeName") or _meant_for(spec)},
+        "spec": {"nodeName": spec.get("nodeName") or _target_node(spec)},
         "status": status,
     }
 
 
-def _meant_for(spec: Any) -> str:
+def _target_node(spec: Any) -> str:
     """Return the target node of a DaemonSet pod that is not scheduled yet."""
     affinity = (spec.get("affinity") or {}).get("nodeAffinity") or {}
     required = affinity.get("requiredDuringSchedulingIgnoredDuringExecution") or {}
@@ -113,7 +113,9 @@ def _is_ready(pod: Any) -> bool:
 
 def _pod(pod: Any, alive: Collection[Workload | None], now: float) -> dict[str, Any]:
     """Summarize a pod. "state" is empty if the pod is ready, has completed or has been replaced."""
-    found = {"state": "", "why": "", "image": ""} if _is_over(pod, alive) else _state(pod, now)
+    found = (
+        {"state": "", "why": "", "image": ""} if _can_be_ignored(pod, alive) else _state(pod, now)
+    )
     starting = found["state"] in _STARTING_STATES and _has_just_started(pod["status"], now)
     return {
         "name": pod["metadata"]["name"],
@@ -148,9 +150,9 @@ def _failing_container(status: Any, now: float) -> dict[str, Any]:
             done = (
                 key == "initContainerStatuses" and state.get("terminated", {}).get("exitCode") == 0
             )
-            loops = _is_in_a_loop(each, status, now)
+            loops = _is_crash_looping(each, status, now)
             if each.get("name") and not done and (loops or not each.get("ready")):
-                previous = bool(_how_it_ended(each)) and (loops or "waiting" in state)
+                previous = bool(_last_exit(each)) and (loops or "waiting" in state)
                 return {"container": str(each["name"])[:_MAX_TEXT], "previous": previous}
     return {}
 
@@ -160,7 +162,7 @@ def is_gone(pod: Any) -> bool:
     return pod["status"].get("phase") == "Failed" or "deletionTimestamp" in pod["metadata"]
 
 
-def _is_over(pod: Any, alive: Collection[Workload | None]) -> bool:
+def _can_be_ignored(pod: Any, alive: Collection[Workload | None]) -> bool:
     """Return whether a failed or terminating pod can be ignored.
 
     Pods that were evicted, or stopped with their node, stay in the list long after they are replaced.
@@ -218,14 +220,14 @@ def _state(pod: Any, now: float) -> dict[str, str]:
                 return _said(
                     reason, str(waiting.get("message", "")), str(container.get("image", ""))
                 )
-            return _said(reason, _how_it_ended(container) or str(waiting.get("message", "")))
+            return _said(reason, _last_exit(container) or str(waiting.get("message", "")))
     if phase != "Running":
         return _said(str(status.get("reason") or phase), _not_scheduled(status))
     for container in containers:
-        if _is_in_a_loop(container, status, now):
+        if _is_crash_looping(container, status, now):
             return _said(
                 f"keeps crashing, restarted {container['restartCount']} times",
-                _how_it_ended(container),
+                _last_exit(container),
             )
     ready = all(container.get("ready") for container in status.get("containerStatuses") or ())
     return _said("" if ready else NOT_READY)
@@ -235,7 +237,7 @@ def _said(state: str, why: str = "", image: str = "") -> dict[str, str]:
     return {"state": state, "why": " ".join(why.split()), "image": image}
 
 
-def _how_it_ended(container: Any) -> str:
+def _last_exit(container: Any) -> str:
     ended = (container.get("lastState") or {}).get("terminated") or {}
     if not ended:
         return ""
@@ -250,7 +252,7 @@ def _not_scheduled(status: Any) -> str:
     )  # fmt: skip
 
 
-def _is_in_a_loop(container: Any, status: Any, now: float) -> bool:
+def _is_crash_looping(container: Any, status: Any, now: float) -> bool:
     """Return whether a running container is crash-looping: many restarts, a short last run and a recent start."""
     ended = (container.get("lastState") or {}).get("terminated") or {}
     running = (container.get("state") or {}).get("running") or {}

@@ -124,7 +124,7 @@ def collect(wanted: Wanted) -> dict[str, Any]:
         )
         parts["dns"] = lambda: settle(lambda: dns.collect(config, _DNS_SECONDS), _answers, wait)
         parts["kubelet"] = lambda: settle(
-            lambda: kubelet.collect(here, wanted.name, wanted.timeout), _reaches, wait
+            lambda: kubelet.collect(here, wanted.name, wanted.timeout), _reaches_api_server, wait
         )
         parts["registries"] = lambda: registries.collect(
             f"{wanted.containerd_cfg_dir}/certs.d", f"{wanted.bin_dir}/crictl", wanted.timeout
@@ -154,7 +154,7 @@ def _is_settled(found: dict[str, Any]) -> bool:
     return bool(found["missing"]) or kubernetes.settled(found)
 
 
-def _reaches(found: dict[str, Any]) -> bool:
+def _reaches_api_server(found: dict[str, Any]) -> bool:
     # Worth retrying: Kubespray's node-local load balancer rechecks the API servers only every 15 s.
     return found["login"] is None or found["login"]["status"] is not None
 

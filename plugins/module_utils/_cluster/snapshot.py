@@ -62,7 +62,7 @@ def save(
     for name in ("etcdctl", "etcd" if service else "etcdutl"):
         if not os.access(str(bin_dir / name), os.X_OK):
             raise SnapshotError(f"{bin_dir / name} is missing. Check bin_dir")
-    _check_room(folder, database(env))
+    _check_disk_space(folder, database(env))
     etcdctl = [places.etcdctl, *tls]
     snapshot = folder / archive.DATABASE
     try:
@@ -74,7 +74,9 @@ def save(
         _copy(database(env), snapshot)
     else:
         _do([*etcdctl, "snapshot", "save", str(snapshot)], timeout)
-    keys = (_tried if service else _tried_offline)(snapshot, folder / "tried", bin_dir, timeout)
+    keys = (_tried if service else _test_restore_offline)(
+        snapshot, folder / "tried", bin_dir, timeout
+    )
     if not keys or keys < before * _LEAST:
         raise SnapshotError(f"the test restore has {keys} keys, but the live etcd has {before}")
     cas = {archive.ETCD: Path(env["ETCDCTL_CACERT"]), archive.KUBERNETES: places.kubernetes_ca}
@@ -112,7 +114,7 @@ def _copy(source: Path, snapshot: Path) -> None:
         )
 
 
-def _tried_offline(snapshot: Path, data: Path, bin_dir: Path, timeout: float) -> int:
+def _test_restore_offline(snapshot: Path, data: Path, bin_dir: Path, timeout: float) -> int:
     """Test-restore the snapshot and count its keys with etcdutl, since a kubeadm host has no etcd binary.
 
     Older versions of etcdutl count revisions as keys.
@@ -128,7 +130,7 @@ def _tried_offline(snapshot: Path, data: Path, bin_dir: Path, timeout: float) ->
         shutil.rmtree(str(data), ignore_errors=True)
 
 
-def _check_room(folder: Path, file: Path) -> None:
+def _check_disk_space(folder: Path, file: Path) -> None:
     """Require disk space for the snapshot, the test restore and the archive.
 
     etcd may share this disk, and stops if it fills up.

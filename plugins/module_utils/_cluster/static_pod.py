@@ -23,7 +23,7 @@ def last_words(name: str, logs: str = "/var/log/pods") -> str | None:
     newest = sorted(((_changed(path), path) for path in paths), reverse=True)
     for _when, path in newest[:2]:
         lines = _tail(path)
-        if telling := _telling(lines):
+        if telling := _most_relevant(lines):
             return telling[:_MAX_TEXT]
     return None
 
@@ -58,7 +58,7 @@ def _written(line: str) -> str:
         return ""
 
 
-def _telling(lines: list[str]) -> str:
+def _most_relevant(lines: list[str]) -> str:
     """Pick the line that best explains an exit.
 
     Kubernetes components exit with `Error: ...` or a klog line of level F or E. Other klog lines are ignored.

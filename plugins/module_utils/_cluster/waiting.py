@@ -19,7 +19,7 @@ from .static_pod import last_words
 _PAUSE_SECONDS = 1.0
 
 
-class _SilentError(Exception):
+class _NoResponseError(Exception):
     """The API server did not respond."""
 
 
@@ -40,8 +40,8 @@ def api_server_ill(bin_dir: str, kube_config_dir: str, manifest: str) -> str | N
         "--request-timeout=5s", "get", "--raw", "/readyz",
     ]  # fmt: skip
     try:
-        do(argv, _SilentError)
-    except _SilentError as exc:
+        do(argv, _NoResponseError)
+    except _NoResponseError as exc:
         return (
             f"the API server does not respond at {server} ({last_words('kube-apiserver') or exc})"
         )

@@ -42,7 +42,7 @@ def chart(entry: Mapping[str, Any], proxies: Mapping[str, str], seconds: float) 
     if entry["client"] == "helm":
         # Kubespray gives Helm neither no_proxy nor SSL_CERT_FILE.
         proxies = {key: proxies.get(key, "") for key in ("http_proxy", "https_proxy")}
-    behavior = _patient(proxies)._replace(go=True)
+    behavior = _long_timeout(proxies)._replace(go=True)
     ask = web.client(proxies, seconds, verify=True, behavior=behavior)
     answer = _head(ask, f"{entry['url'].rstrip('/')}/index.yaml")
     return {} if answer.status in (*_FOUND, *_DENIED) else answer._asdict()
@@ -50,7 +50,7 @@ def chart(entry: Mapping[str, Any], proxies: Mapping[str, str], seconds: float) 
 
 def packages(repository: Repository, seconds: float) -> dict[str, Any]:
     proxies = dict.fromkeys(("http_proxy", "https_proxy"), repository.proxy)
-    ask = web.client(proxies, seconds, repository.verify, _patient(proxies))
+    ask = web.client(proxies, seconds, repository.verify, _long_timeout(proxies))
     for path in repository.paths or ("/",):
         answer = _head(ask, repository.origin + path)
         if answer.status in _NO_SERVER:
@@ -60,7 +60,7 @@ def packages(repository: Repository, seconds: float) -> dict[str, Any]:
     return answer._asdict()
 
 
-def _patient(proxies: Mapping[str, str]) -> web.Behavior:
+def _long_timeout(proxies: Mapping[str, str]) -> web.Behavior:
     """Return get_url's behavior with the longest response timeout. apt and dnf wait 30 s, and Helm 120 s."""
     return web.get_url(proxies)._replace(response_seconds=web.RUNTIME_SECONDS)
 

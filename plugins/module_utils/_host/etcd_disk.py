@@ -52,7 +52,7 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
         free = os.statvfs(str(folder))
         if free.f_bavail * free.f_frsize < _LEAST_FREE_BYTES:
             return {**nothing, "reason": f"{folder} has too little free disk space"}
-        with _nameless(folder) as file:
+        with _unnamed_file(folder) as file:
             rounds = measure(lambda block: _write(file, block), enough)
     except OSError as exc:
         return {**nothing, "reason": f"cannot write to {folder}: {exc.strerror}"}
@@ -127,7 +127,7 @@ def _write(file: int, block: bytes) -> None:
 
 
 @contextlib.contextmanager
-def _nameless(folder: Path) -> Any:
+def _unnamed_file(folder: Path) -> Any:
     """Open an unnamed temporary file, which disappears when it is closed or this process is killed."""
     try:
         file = os.open(str(folder), os.O_TMPFILE | os.O_WRONLY, 0o600)

@@ -26,12 +26,12 @@ _RAN = "var/lib/kubelet/config.yaml"
 _CONFIG = "/etc/kubernetes"
 _BIN = "/usr/local/bin"
 # kubeadm init creates this ConfigMap near its end. No node can join without it.
-_MADE_LAST = "/api/v1/namespaces/kube-public/configmaps/cluster-info"
+_CLUSTER_INFO = "/api/v1/namespaces/kube-public/configmaps/cluster-info"
 _COMMAND_SECONDS = 4.0
 _VERSION = re.compile(r"[0-9]+\.[0-9]+\.[0-9]+")
 # How long to wait for a running kubeadm. It outlives an interrupted run, and an immediate rerun would otherwise mistake
 # its partial state for a failure.
-_AT_WORK_SECONDS = 14.0
+_KUBEADM_WAIT_SECONDS = 14.0
 _PAUSE_SECONDS = 1.0
 _NETWORKS = "etc/cni/net.d"
 # The CNI configuration files that a container runtime reads. Without one, the node is not Ready.
@@ -82,7 +82,7 @@ def state(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
     member's etcd, None if unknown. "timeouts", present only after a timeout, names the command under "initialized" or
     "versions".
     """
-    deadline = time.monotonic() + _AT_WORK_SECONDS
+    deadline = time.monotonic() + _KUBEADM_WAIT_SECONDS
     timeouts: dict[str, str] = {}
     versions = _versions(wants, root, timeouts)
     while True:
@@ -157,7 +157,7 @@ def _initialized(programs: Path, admin: Path, timeouts: dict[str, str]) -> bool 
     kubectl = str(programs / "kubectl")
     # Clear the environment to bypass proxies. With --raw, kubectl writes no cache.
     argv = ["/usr/bin/env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin"]
-    argv += [kubectl, f"--kubeconfig={admin}", "get", "--raw", _MADE_LAST]
+    argv += [kubectl, f"--kubeconfig={admin}", "get", "--raw", _CLUSTER_INFO]
     done = run_read_only({"kind": "command", "argv": argv}, _COMMAND_SECONDS)
     if timed_out(done):
         timeouts["initialized"] = str(CommandTimeoutError("kubectl get", _COMMAND_SECONDS))

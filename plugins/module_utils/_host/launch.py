@@ -54,7 +54,7 @@ def launch(
     """
     request = boot.opening(program) + boot.rest(program, _COLLECT, wants)
     reason = ""
-    for argv, first in _ways(sudo, password, command):
+    for argv, first in _launch_methods(sudo, password, command):
         try:
             return _run([*argv, *_PYTHON], first + request, password)
         except LaunchError as exc:
@@ -65,7 +65,7 @@ def launch(
     return {"root": False, "container": None, "found": {}, "failed": {"": reason}}
 
 
-def _ways(
+def _launch_methods(
     sudo: Mapping[str, Any], password: str | None, command: Sequence[str]
 ) -> Sequence[tuple[Sequence[str], bytes]]:
     """Return the ways to start the process, best first, each as (command prefix, stdin prefix)."""

@@ -26,7 +26,7 @@ _BLOCK = 1 << 20
 _NO_IMAGE = "the registry's response is not an image manifest"
 
 
-class _WrongError(Exception):
+class _MismatchError(Exception):
     """A file or image exists, but has the wrong content."""
 
 
@@ -41,7 +41,7 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
         try:
             what(ask, wanted)
             return {}
-        except _WrongError as exc:
+        except _MismatchError as exc:
             answer = Answer(200, str(exc))
         except (AttributeError, KeyError, TypeError):
             # The JSON has an unexpected structure.
@@ -70,14 +70,14 @@ def _file(opened: Any, file: Mapping[str, Any]) -> None:
             size += len(block)
     found = f"{algorithm}:{digest.hexdigest()}"
     if found != file["checksum"]:
-        raise _WrongError(f"{size:,} bytes with {found}, expected {file['checksum']}")
+        raise _MismatchError(f"{size:,} bytes with {found}, expected {file['checksum']}")
 
 
 def _image(proxies: Mapping[str, str], image: Mapping[str, Any]) -> None:
     """Verify an image's manifest, and its config and layers for each architecture."""
     name = reference.parse(image["name"])
     if name is None:
-        raise _WrongError("its name is not a valid image reference")
+        raise _MismatchError("its name is not a valid image reference")
     errors = []
     for opened, base in sources(proxies, image["registry"], name, _SECONDS_EACH_STEP):
         try:
@@ -92,7 +92,9 @@ def _image(proxies: Mapping[str, str], image: Mapping[str, Any]) -> None:
         return
     # Report a 401 or a rate limit first, since that endpoint may have the image. Then a 404, then connection errors.
     errors.sort(key=lambda exc: {401: 0, RATE_LIMITED: 0, 404: 1}.get(web.said(exc).status or 0, 2))
-    raise errors[0] if errors else _WrongError("no registry endpoint is configured for the image")
+    raise (
+        errors[0] if errors else _MismatchError("no registry endpoint is configured for the image")
+    )
 
 
 def _manifest(opened: Any, base: str, name: str, digest: str | None) -> Any:
@@ -101,7 +103,7 @@ def _manifest(opened: Any, base: str, name: str, digest: str | None) -> Any:
     algorithm = digest[:6] if digest and digest.startswith(("sha384", "sha512")) else "sha256"
     found = f"{algorithm}:{hashlib.new(algorithm, body).hexdigest()}"
     if digest and found != digest:
-        raise _WrongError(f"its digest is {found}, expected {digest}")
+        raise _MismatchError(f"its digest is {found}, expected {digest}")
     return _json(body)
 
 
@@ -109,7 +111,7 @@ def _json(body: bytes) -> Any:
     try:
         return json.loads(body)
     except ValueError as exc:
-        raise _WrongError(_NO_IMAGE) from exc
+        raise _MismatchError(_NO_IMAGE) from exc
 
 
 def _whole(opened: Any, base: str, manifest: Any, architecture: str) -> None:
@@ -119,12 +121,12 @@ def _whole(opened: Any, base: str, manifest: Any, architecture: str) -> None:
             manifest = _manifest(opened, base, each["digest"], each["digest"])
             break
     if "config" not in manifest:
-        raise _WrongError(f"there is no image for linux/{architecture}")
+        raise _MismatchError(f"there is no image for linux/{architecture}")
     config = manifest["config"]["digest"]
     with opened("GET", f"{base}/blobs/{config}", {}) as answer:
         own = _json(answer.read(MAX_MANIFEST)).get("architecture")
     if own != architecture:
-        raise _WrongError(f"the image is for linux/{own}, expected linux/{architecture}")
+        raise _MismatchError(f"the image is for linux/{own}, expected linux/{architecture}")
     for layer in manifest["layers"]:
         try:
             with opened("HEAD", f"{base}/blobs/{layer['digest']}", {}) as answer:
@@ -134,8 +136,8 @@ def _whole(opened: Any, base: str, manifest: Any, architecture: str) -> None:
             if answer.status == RATE_LIMITED:
                 raise
             why = answer.error or f"status {answer.status}"
-            raise _WrongError(f"its layer {layer['digest']} is missing ({why})") from exc
+            raise _MismatchError(f"its layer {layer['digest']} is missing ({why})") from exc
         if size != str(layer["size"]):
-            raise _WrongError(
+            raise _MismatchError(
                 f"its layer {layer['digest']} has {size} bytes, expected {layer['size']}"
             )

@@ -76,7 +76,7 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
         point = mount.point if mount else "?"
         places[name] = {"path": path, "mount": point}
         if point not in found:
-            found[point] = {**_options(mount), **_room(real)}
+            found[point] = {**_options(mount), **_disk_usage(real)}
     return {
         "immutable": any((root / mark).exists() for mark in _IMMUTABLE),
         "places": places,
@@ -102,7 +102,7 @@ def _existing(path: str) -> str:
     return path
 
 
-def _room(path: str) -> dict[str, Any]:
+def _disk_usage(path: str) -> dict[str, Any]:
     """Return the space and inode counts for a directory, or for its nearest existing ancestor."""
     try:
         found = os.statvfs(_existing(path))

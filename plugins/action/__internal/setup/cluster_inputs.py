@@ -183,7 +183,7 @@ class ActionModule(ControllerAction):
             "nodes": entries,
             "options": options,
             "hosts": len(hosts),
-            "targets": [_way(host) for host in hosts if not host.local],
+            "targets": [_connection_details(host) for host in hosts if not host.local],
             "kubespray_path": str(kubespray.path or ""),
             "kubespray_repository": kubespray.repository,
             "kubespray_version": kubespray.version,
@@ -216,7 +216,7 @@ def _hosts(
     return there, nodes.ignored(given or (), there)
 
 
-def _way(host: nodes.Target) -> dict[str, Any]:
+def _connection_details(host: nodes.Target) -> dict[str, Any]:
     """Return a host's connection details in the format of k8n.cluster.host_keys."""
     return {name: value for name, value in asdict(host).items() if name not in ("own", "groups")}
 
