@@ -59,7 +59,7 @@ def texts() -> Iterator[tuple[str, str]]:
                 yield str(path.relative_to(ROOT)), path.read_text(encoding="utf-8")
 
 
-def slips(one: str, other: str) -> int:
+def edit_distance(one: str, other: str) -> int:
     """Return the edit distance (wrong, missing, extra or swapped letters), capped at 3."""
     if abs(len(one) - len(other)) > 2:
         return 3
@@ -89,7 +89,7 @@ def slips(one: str, other: str) -> int:
     ],
 )
 def test_edit_distance_is_counted(one: str, other: str, number: int) -> None:
-    assert slips(one, other) == number
+    assert edit_distance(one, other) == number
 
 
 def test_no_id_is_misspelt_anywhere() -> None:
@@ -104,7 +104,7 @@ def test_no_id_is_misspelt_anywhere() -> None:
         f"{places[word]}: {word} (near to {name})"
         for word in unknown
         for name in ids
-        if slips(word, name) <= 2
+        if edit_distance(word, name) <= 2
     }
     assert sorted(found) == []
 

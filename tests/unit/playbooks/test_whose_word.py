@@ -23,7 +23,7 @@ from jinja2 import meta, nodes
 
 PLAYBOOKS = Path(collection.__file__).resolve().parents[3] / "playbooks"
 # Ansible's own variables. Ansible sets them after all facts, or removes them from the facts.
-ANSIBLES = re.compile(
+BUILTIN = re.compile(
     r"ansible_\w+|inventory_hostname|groups|group_names|hostvars|omit|lookup|query|now|playbook_dir"
 )
 # Variables through which a host could control the control node, even in a task that affects only that host.
@@ -100,7 +100,7 @@ def free(given: object, variables: Mapping[str, Any], known: Set[str]) -> set[st
     seen = set(known)
     while left:
         name = left.pop()
-        if name in seen or ANSIBLES.fullmatch(name):
+        if name in seen or BUILTIN.fullmatch(name):
             continue
         seen.add(name)
         if name in variables:
@@ -140,7 +140,7 @@ def test_no_host_fact_influences_a_decision(playbook: str) -> None:
     assert [found for play in plays for found in wrong(play)] == []
 
 
-def handed_on(play: Mapping[str, Any]) -> Iterator[str]:
+def fact_leaks(play: Mapping[str, Any]) -> Iterator[str]:
     """Yield the tasks in which one host's result would set facts on all hosts of the play."""
     for task, _variables, of_all in flat(play.get("tasks", ()), {}):
         module = next((key for key in task if "." in key), "")
@@ -153,7 +153,7 @@ def handed_on(play: Mapping[str, Any]) -> Iterator[str]:
 def test_no_host_can_set_the_facts_of_another_host(playbook: str) -> None:
     """Some plays include localhost, whose variables control what the control node writes and installs."""
     plays = yaml.safe_load((PLAYBOOKS / f"{playbook}.yml").read_text())
-    assert [found for play in plays for found in handed_on(play)] == []
+    assert [found for play in plays for found in fact_leaks(play)] == []
 
 
 def test_fact_read_through_a_play_variable_is_detected() -> None:

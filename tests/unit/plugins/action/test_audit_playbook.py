@@ -296,7 +296,7 @@ NODES = """
 
 
 @pytest.fixture
-def little(site: Site) -> Site:
+def low_memory(site: Site) -> Site:
     """A site with a low-memory node, which fails both a preflight check and a Kubespray assertion."""
     site.write(
         "collections/ansible_collections/kubernetes_sigs/kubespray/roles/sizes/tasks/main.yml",
@@ -306,19 +306,21 @@ def little(site: Site) -> Site:
     return site
 
 
-def test_level_warn_in_k8n_checks_acts_as_a_waiver(little: Site) -> None:
-    little.write("group_vars/kube_node.yml", "k8n_checks: {memory_low: warn}\n")
-    little.write("group_vars/kube_control_plane.yml", "k8n_checks: {even_etcd: warn}\n")
-    code, said = little.play("k8n.cluster.audit")
+def test_level_warn_in_k8n_checks_acts_as_a_waiver(low_memory: Site) -> None:
+    low_memory.write("group_vars/kube_node.yml", "k8n_checks: {memory_low: warn}\n")
+    low_memory.write("group_vars/kube_control_plane.yml", "k8n_checks: {even_etcd: warn}\n")
+    code, said = low_memory.play("k8n.cluster.audit")
     assert "on c: memory is 5" in said
     assert "accepted by k8n_checks: no reason given" in said
     assert "Kubespray runs with ignore_assert_errors: true" in said
     assert code == 0, said
 
 
-def test_deprecated_check_name_works_and_preflight_finding_is_not_repeated(little: Site) -> None:
+def test_deprecated_check_name_works_and_preflight_finding_is_not_repeated(
+    low_memory: Site,
+) -> None:
     told = '{"__k8n_preflight": {"problems": [{"host": "c", "id": "memory_low"}]}}'
-    code, said = little.play(
+    code, said = low_memory.play(
         "k8n.cluster.audit", "-e", "k8n_waivers=node_memory,even_etcd", "-e", told
     )
     assert (
@@ -332,9 +334,9 @@ def test_deprecated_check_name_works_and_preflight_finding_is_not_repeated(littl
     assert code == 0, said
 
 
-def test_unknown_check_in_k8n_checks_stops_the_audit(little: Site) -> None:
-    little.write("group_vars/all.yml", "k8n_checks: {memory_lo: warn}\n")
-    code, said = little.play("k8n.cluster.audit")
+def test_unknown_check_in_k8n_checks_stops_the_audit(low_memory: Site) -> None:
+    low_memory.write("group_vars/all.yml", "k8n_checks: {memory_lo: warn}\n")
+    code, said = low_memory.play("k8n.cluster.audit")
     assert "- k8n_checks: there is no check 'memory_lo'; did you mean memory_low?" in said
     assert code == 2
 

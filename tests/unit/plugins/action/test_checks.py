@@ -47,14 +47,14 @@ SUDO = {"samples": 3, "timeout": 30.0, "slow_seconds": 2.0}
 
 SUDO_CONTROL = {"become_command": ["sudo", "-H", "-S"], "wrapped_prompt": knows_wrapped_prompt()}
 # Sample measurements from hosts: sudo and hostnames, each healthy and faulty.
-SUDO_WELL: dict[str, Any] = {
+SUDO_HEALTHY: dict[str, Any] = {
     "finding": {"status": "root", "seconds": [], "reason": "", "with_tty": None, "asked": ""},
     "login": {"user": "root", "groups": ["root"], "sudo_group": "sudo"},
     "kernel_name": "n1",
     "name_resolves": True,
 }
 SUDO_SLOW = {
-    **SUDO_WELL,
+    **SUDO_HEALTHY,
     "finding": {
         "status": "passwordless",
         "seconds": [3.0],
@@ -64,15 +64,15 @@ SUDO_SLOW = {
     },
     "login": {"user": "server", "groups": ["server"], "sudo_group": "wheel"},
 }
-NAMES_WELL: dict[str, Any] = {
+NAMES_HEALTHY: dict[str, Any] = {
     "names": {"kernel": "n1", "static": "n1"},
     "lookup": {"addresses": ["10.10.1.2"], "canonical": "n1", "seconds": 0.1, "answered": True},
     "hosts": True,
 }
 NAMES_WRONG = {
-    **NAMES_WELL,
+    **NAMES_HEALTHY,
     "names": {"kernel": "x", "static": "x"},
-    "lookup": {**NAMES_WELL["lookup"], "canonical": "x.example.org"},
+    "lookup": {**NAMES_HEALTHY["lookup"], "canonical": "x.example.org"},
 }
 SLOW_TEXT = (
     "Each sudo call takes 3.0 s on the host itself (expected at most 2 s). The host resolves its own name, so the "
@@ -226,7 +226,7 @@ def test_pipelining_is_not_forced_with_become_no_support_or_kept_files(make, mon
 
 
 def test_module_receives_the_configured_pipelining_setting(make, monkeypatch):
-    action = make(sudo_check, module={"measured": SUDO_WELL})
+    action = make(sudo_check, module={"measured": SUDO_HEALTHY})
     switch_pipelining(monkeypatch, on=False)
 
     action.run(None, {"inventory_hostname": "n1"})
@@ -249,7 +249,7 @@ def test_sudo_check_uses_the_variables_of_the_delegated_host(make):
 
 
 def test_become_password_is_none_if_not_set(make):
-    action = make(sudo_check, module={"measured": SUDO_WELL})
+    action = make(sudo_check, module={"measured": SUDO_HEALTHY})
 
     action.run(None, {"inventory_hostname": "n1"})
 
@@ -348,10 +348,10 @@ def probe(make, module):
 
 FOUND = {
     "python": {"path": "/usr/bin/python3", "version": "3.13.5"},
-    "measured": {"sudo": SUDO_WELL, "hostname": NAMES_WELL},
+    "measured": {"sudo": SUDO_HEALTHY, "hostname": NAMES_HEALTHY},
 }
 # The hostname differs from the inventory name, which is a blocking problem.
-WRONG = {**FOUND, "measured": {"sudo": SUDO_WELL, "hostname": NAMES_WRONG}}
+WRONG = {**FOUND, "measured": {"sudo": SUDO_HEALTHY, "hostname": NAMES_WRONG}}
 ANSWER = {
     "root": True,
     "container": None,
@@ -826,7 +826,12 @@ def test_node_probe_ignores_findings_and_facts_injected_by_the_host(make, monkey
 
 @pytest.mark.parametrize(
     "measured",
-    [{}, [], {"sudo": SUDO_WELL}, {"sudo": {**SUDO_WELL, "login": "root"}, "hostname": NAMES_WELL}],
+    [
+        {},
+        [],
+        {"sudo": SUDO_HEALTHY},
+        {"sudo": {**SUDO_HEALTHY, "login": "root"}, "hostname": NAMES_HEALTHY},
+    ],
 )
 def test_malformed_measurements_are_rejected(make, measured):
     [problem] = probe(make, {**FOUND, "measured": measured, "answer": ANSWER})["problems"]

@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import depl
 DEPLOY = "ansible-playbook k8n.cluster.deploy -b"
 
 
-def said(folder: Path, pods: int, check: bool = False, **more: bool) -> dict[str, Any]:
+def check_drift(folder: Path, pods: int, check: bool = False, **more: bool) -> dict[str, Any]:
     """Run host_drift, and return its result for n1, the only host with probe results."""
     setting = {"place": "/k/kubelet-config.yaml", "name": "maxPods", "value": str(pods)}
     given = {
@@ -39,23 +39,23 @@ def said(folder: Path, pods: int, check: bool = False, **more: bool) -> dict[str
 
 def test_drift_is_reported_until_it_is_adopted(tmp_path: Path) -> None:
     path = tmp_path / drift.FILE
-    assert said(tmp_path, 110)["skipped"] and not path.exists()
+    assert check_drift(tmp_path, 110)["skipped"] and not path.exists()
     path.parent.mkdir()
-    assert said(tmp_path, 110, check=True)["skipped"] and not path.exists()
-    assert said(tmp_path, 110, installed=True)["passed"] == ["host_changed"]
+    assert check_drift(tmp_path, 110, check=True)["skipped"] and not path.exists()
+    assert check_drift(tmp_path, 110, installed=True)["passed"] == ["host_changed"]
 
-    (problem,) = said(tmp_path, 250)["problems"]
+    (problem,) = check_drift(tmp_path, 250)["problems"]
     assert problem["message"] == (
         "This host has drifted from its deployed state: /k/kubelet-config.yaml: maxPods is 250 instead of 110."
     )
     assert problem["commands"][0]["line"] == DEPLOY
     # The drift is reported again until it is reverted or adopted.
-    assert said(tmp_path, 250)["problems"]
-    assert said(tmp_path, 250, adopt=True)["passed"] == ["host_changed"]
-    assert said(tmp_path, 250)["passed"] == ["host_changed"]
+    assert check_drift(tmp_path, 250)["problems"]
+    assert check_drift(tmp_path, 250, adopt=True)["passed"] == ["host_changed"]
+    assert check_drift(tmp_path, 250)["passed"] == ["host_changed"]
 
     path.write_text("<<<<<<< HEAD")
-    (unknown,) = said(tmp_path, 250)["unknown"]
+    (unknown,) = check_drift(tmp_path, 250)["unknown"]
     assert unknown["reason"].startswith(f"{path} cannot be read: ")
     assert path.read_text() == "<<<<<<< HEAD"
 
@@ -63,7 +63,7 @@ def test_drift_is_reported_until_it_is_adopted(tmp_path: Path) -> None:
 def test_partly_deployed_host_is_not_checked_for_drift(tmp_path: Path) -> None:
     """verify may record a host after an interrupted run, and the next Kubespray run then changes that host."""
     (tmp_path / ".k8n").mkdir()
-    assert said(tmp_path, 110)["skipped"]
+    assert check_drift(tmp_path, 110)["skipped"]
 
     def record(*hosts: str) -> None:
         groups = {"kube_control_plane": ["n2"], "etcd": ["n2"], "kube_node": hosts}
@@ -71,9 +71,9 @@ def test_partly_deployed_host_is_not_checked_for_drift(tmp_path: Path) -> None:
         (tmp_path / deployed.FILE).write_text(text)
 
     record()
-    assert said(tmp_path, 250)["skipped"]
+    assert check_drift(tmp_path, 250)["skipped"]
     record("n1")
-    assert said(tmp_path, 110)["problems"]
+    assert check_drift(tmp_path, 110)["problems"]
 
 
 def problem_of(before: drift.Settings, now: drift.Settings) -> Any:
@@ -100,8 +100,8 @@ def test_static_pod_drift_needs_upgrade_cluster_setup() -> None:
 
 def test_the_change_of_an_unfinished_apply_is_neither_reverted_nor_adopted(tmp_path):
     (tmp_path / ".k8n").mkdir()
-    said(tmp_path, 110, installed=True)
+    check_drift(tmp_path, 110, installed=True)
     operation.begin(tmp_path)
-    assert not said(tmp_path, 111)["problems"][0].get("commands")
+    assert not check_drift(tmp_path, 111)["problems"][0].get("commands")
     operation.end(tmp_path)
-    assert said(tmp_path, 111)["problems"][0]["commands"][0]["line"] == DEPLOY
+    assert check_drift(tmp_path, 111)["problems"][0]["commands"][0]["line"] == DEPLOY

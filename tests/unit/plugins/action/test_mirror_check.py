@@ -25,7 +25,7 @@ REPORT = yaml.safe_load((apart.CHECKOUT / "playbooks/tasks/report.yml").read_tex
 (TASK,) = [task for task in REPORT if "k8n.cluster.mirror_check" in task]
 
 
-class Place(http.server.ThreadingHTTPServer):
+class Mirror(http.server.ThreadingHTTPServer):
     """A web server that returns the same file for every path, and counts the requests."""
 
     def __init__(self) -> None:
@@ -34,7 +34,7 @@ class Place(http.server.ThreadingHTTPServer):
 
 
 class _Handler(http.server.BaseHTTPRequestHandler):
-    server: Place
+    server: Mirror
 
     def do_GET(self) -> None:
         self.server.fetched += 1
@@ -47,22 +47,22 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
 
 @pytest.fixture
-def place() -> Iterator[Place]:
-    with Place() as server:
+def mirror() -> Iterator[Mirror]:
+    with Mirror() as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield server
         server.shutdown()
 
 
-def look_twice(
+def check_twice(
     folder: Path,
-    place: Place,
+    mirror: Mirror,
     checksum: str,
     machine: str | None = "x86_64",
     **second: object,
 ) -> list[dict[str, Any]]:
     """Run the task twice and return both results. `second` overrides download settings for the second run."""
-    address = f"http://127.0.0.1:{place.server_port}"
+    address = f"http://127.0.0.1:{mirror.server_port}"
     url = {"url": f"{address}/kubelet", "checksum": checksum, "machines": ["x86_64"]}
     downloads = {
         "offline": True, "localhost": False, "validate_certs": True, "files_repo": address, "urls": [url],
@@ -97,32 +97,32 @@ def look_twice(
     return [json.loads((folder / f"{number}.json").read_text()) for number in range(2)]
 
 
-def test_verified_file_is_not_fetched_again(place: Place, tmp_path: Path) -> None:
-    first, second = look_twice(tmp_path, place, CHECKSUM)
+def test_verified_file_is_not_fetched_again(mirror: Mirror, tmp_path: Path) -> None:
+    first, second = check_twice(tmp_path, mirror, CHECKSUM)
     assert first["cluster"]["passed"] == ["mirror_file_wrong"]
     assert (second["cluster"], second["hosts"]) == (first["cluster"], {})
-    assert place.fetched == 1
+    assert mirror.fetched == 1
 
 
-def test_file_with_a_wrong_checksum_is_fetched_again(place: Place, tmp_path: Path) -> None:
-    first, second = look_twice(tmp_path, place, "sha256:1")
+def test_file_with_a_wrong_checksum_is_fetched_again(mirror: Mirror, tmp_path: Path) -> None:
+    first, second = check_twice(tmp_path, mirror, "sha256:1")
     assert [each["id"] for each in first["cluster"]["problems"]] == ["mirror_file_wrong"]
     assert second["cluster"] == first["cluster"]
-    assert place.fetched == 2
+    assert mirror.fetched == 2
 
 
 def test_file_is_fetched_again_if_the_download_settings_change(
-    place: Place, tmp_path: Path
+    mirror: Mirror, tmp_path: Path
 ) -> None:
-    first, second = look_twice(tmp_path, place, CHECKSUM, validate_certs=False)
+    first, second = check_twice(tmp_path, mirror, CHECKSUM, validate_certs=False)
     assert second["cluster"]["passed"] == first["cluster"]["passed"] == ["mirror_file_wrong"]
-    assert place.fetched == 2
+    assert mirror.fetched == 2
 
 
 def test_checks_are_unknown_if_no_host_reports_its_architecture(
-    place: Place, tmp_path: Path
+    mirror: Mirror, tmp_path: Path
 ) -> None:
-    first, _second = look_twice(tmp_path, place, CHECKSUM, machine=None)
+    first, _second = check_twice(tmp_path, mirror, CHECKSUM, machine=None)
     assert first["cluster"]["passed"] == []
     assert {each["reason"] for each in first["cluster"]["unknown"]} == {
         "No host reported its CPU architecture."

@@ -28,7 +28,7 @@ WAIT = "Wait for new control plane nodes to be Ready"
 SECONDARY = "roles/kubernetes/control-plane/tasks/kubeadm-secondary.yml"
 FACTS = "roles/kubernetes/preinstall/tasks/0020-set_facts.yml"
 KUBELET = "roles/kubernetes/node/tasks/kubelet.yml"
-SAID = (
+MESSAGE = (
     "An earlier run stopped after kubeadm init and before the network plugin on {hosts}. Kubespray now resumes without "
     "waiting for Ready nodes first, and installs the plugin."
 )
@@ -98,7 +98,7 @@ def test_wait_for_ready_nodes_is_skipped_without_a_network_plugin(
 ) -> None:
     code, output = run(tmp_path, found, variables={})
     assert code == 0, output
-    assert SAID.format(hosts=hosts) in output
+    assert MESSAGE.format(hosts=hosts) in output
     assert output.count("An earlier run stopped") == 1
 
 

@@ -23,7 +23,7 @@ KUBESPRAY = {
 }
 KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIEefW1TBnt2IXbm8L10n2MYnnEytI+wo9pEPxAOE2b4a"
 # A site.yml that prints the variables and configuration that the child run sees, and then fails.
-GOES_ON = """\
+FAILING_SITE = """\
 - name: What goes on
   hosts: all
   gather_facts: false
@@ -89,7 +89,7 @@ def test_child_run_uses_the_new_directory_and_sets_the_exit_code(tmp_path: Path)
     kubespray_inside(directory)
     (tmp_path / "keys").write_text(f"10.1.1.2,10.1.1.3 ssh-ed25519 {KEY}\n")
     # The user's own site.yml, which init does not overwrite.
-    (directory / "site.yml").write_text(GOES_ON)
+    (directory / "site.yml").write_text(FAILING_SITE)
     given = ("-e", "k8n_nodes=10.1.1.2-3", "-e", "k8n_known_hosts=keys", "-u", "admin")
     done = up(tmp_path, *given)
     assert done.returncode == 2, done.stdout
@@ -123,7 +123,7 @@ def test_k8n_nodes_that_omits_an_existing_host_is_refused(tmp_path: Path) -> Non
     directory = tmp_path / "cluster"
     kubespray_inside(directory)
     (tmp_path / "keys").write_text(f"10.1.1.2,10.1.1.3 ssh-ed25519 {KEY}\n")
-    (directory / "site.yml").write_text(GOES_ON)
+    (directory / "site.yml").write_text(FAILING_SITE)
     assert "with its own status" in (
         up(tmp_path, "-e", "k8n_nodes=10.1.1.2-3", "-e", "k8n_known_hosts=keys").stdout
     )
@@ -143,7 +143,7 @@ def test_host_missing_from_a_user_written_inventory_is_refused(tmp_path: Path) -
     directory = tmp_path / "cluster"
     kubespray_inside(directory)
     (tmp_path / "keys").write_text(f"10.1.1.2,10.1.1.3 ssh-ed25519 {KEY}\n")
-    (directory / "site.yml").write_text(GOES_ON)
+    (directory / "site.yml").write_text(FAILING_SITE)
     (directory / "cluster.k8n.yml").write_text("plugin: k8n.cluster.ip_list\nnodes: 10.1.1.2\n")
     given = ("-e", "k8n_nodes=10.1.1.2-3", "-e", "k8n_known_hosts=keys")
     done = up(tmp_path, *given)
@@ -271,7 +271,7 @@ def test_a_refusal_and_the_next_command_follow_the_recap(tmp_path):
 
 
 def test_the_summary_of_a_failed_deployment_follows_the_recap(tmp_path):
-    done = with_site(tmp_path, GOES_ON)
+    done = with_site(tmp_path, FAILING_SITE)
     end = after_the_recap(done.stdout)
     assert done.returncode == 2
     assert end.startswith("FAILED"), done.stdout

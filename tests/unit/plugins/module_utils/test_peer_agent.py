@@ -307,7 +307,7 @@ def test_mtu_is_unknown_if_all_packets_are_dropped(agent, taken):
     assert time.monotonic() - started < 25
 
 
-class _Way(threading.Thread):
+class _LossyPath(threading.Thread):
     """A fake agent behind a path that drops packets of `loses` bytes or more, for `seconds` seconds."""
 
     def __init__(self, loses: int, seconds: float) -> None:
@@ -325,7 +325,7 @@ class _Way(threading.Thread):
 
 
 def test_path_that_drops_large_packets_has_a_lower_mtu(agent):
-    way = _Way(1450, 600)
+    way = _LossyPath(1450, 600)
     way.start()
 
     mtu = agent().probe(A, mtu=way.port)["mtu"]
@@ -335,7 +335,7 @@ def test_path_that_drops_large_packets_has_a_lower_mtu(agent):
 
 def test_temporary_loss_of_large_packets_does_not_lower_the_mtu(agent):
     # The loss outlasts all attempts at the interface MTU, and ends before the smaller sizes are tried.
-    way = _Way(1450, 1.5)
+    way = _LossyPath(1450, 1.5)
     way.start()
 
     mtu = agent().probe(A, mtu=way.port)["mtu"]

@@ -333,7 +333,7 @@ def failed(name, **more):
                **more)  # fmt: skip
 
 
-def well(name, **more):
+def healthy(name, **more):
     return pod(name, containers=[READY], **more)
 
 
@@ -341,25 +341,26 @@ def well(name, **more):
     ("pods", "not_well"),
     [
         # The Deployment has a replacement pod, in the same or a new ReplicaSet. Only the replacement's health counts.
-        ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "coredns-1a", well("b"))], {}),
-        ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "coredns-2b", well("b"))], {}),
+        ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "coredns-1a", healthy("b"))], {}),
+        ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "coredns-2b", healthy("b"))], {}),
         ([of("ReplicaSet", "coredns-1a", failed("a")),
           of("ReplicaSet", "coredns-1a", pod("b", containers=[CRASHING]))], {"b": "CrashLoopBackOff"}),
         # The Deployment has no running pod left.
-        ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "metrics-1a", well("b"))],
+        ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "metrics-1a", healthy("b"))],
          {"a": "Terminated"}),
         ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "coredns-1a", pod("b", "Succeeded"))],
          {"a": "Terminated"}),
-        ([of("ReplicaSet", "coredns-1a", well("a"), deleted=True)], {"a": "Terminating"}),
-        ([of("ReplicaSet", "coredns-1a", well("a"), deleted=True), of("ReplicaSet", "coredns-1a", well("b"))], {}),
+        ([of("ReplicaSet", "coredns-1a", healthy("a"), deleted=True)], {"a": "Terminating"}),
+        ([of("ReplicaSet", "coredns-1a", healthy("a"), deleted=True),
+          of("ReplicaSet", "coredns-1a", healthy("b"))], {}),
         # A DaemonSet needs a replacement on the same node.
-        ([of("DaemonSet", "kube-proxy", failed("a")), of("DaemonSet", "kube-proxy", well("b"))], {}),
-        ([of("DaemonSet", "kube-proxy", failed("a")), of("DaemonSet", "kube-proxy", well("b", node="n2"))],
+        ([of("DaemonSet", "kube-proxy", failed("a")), of("DaemonSet", "kube-proxy", healthy("b"))], {}),
+        ([of("DaemonSet", "kube-proxy", failed("a")), of("DaemonSet", "kube-proxy", healthy("b", node="n2"))],
          {"a": "Terminated"}),
         ([of("Job", "certs", failed("a"))], {}),
         # A static pod, and a pod without a controller.
-        ([of("Node", "n1", failed("a")), of("Node", "n1", well("b"))], {"a": "Terminated"}),
-        ([failed("a"), well("b")], {"a": "Terminated"}),
+        ([of("Node", "n1", failed("a")), of("Node", "n1", healthy("b"))], {"a": "Terminated"}),
+        ([failed("a"), healthy("b")], {"a": "Terminated"}),
         ([of("Node", "n1", pod("a", containers=[CRASHING]), deleted=True)], {}),
     ],
 )  # fmt: skip
@@ -453,7 +454,7 @@ def test_dns_pods_are_counted_without_terminating_ones():
 
     gone = dns("c", "True")
     gone["metadata"]["deletionTimestamp"] = "2026-11-25T03:00:00Z"
-    found = pods_of({"items": [dns("a", "True"), dns("b", "False"), gone, well("d")]}, NOW)
+    found = pods_of({"items": [dns("a", "True"), dns("b", "False"), gone, healthy("d")]}, NOW)
 
     assert found["dns"] == {"count": 2, "ready": 1}
 
@@ -566,7 +567,7 @@ def test_pending_spare_cilium_operator_on_a_single_node_is_ignored(message, read
     conditions = [{"type": "PodScheduled", "status": "False", "message": message}]
     waits = of(*owner, pod("cilium-operator-5f-b", "Pending", node="", conditions=conditions))
     runs = [
-        of(*owner, well(f"cilium-operator-5f-{node}", node=node,
+        of(*owner, healthy(f"cilium-operator-5f-{node}", node=node,
                         conditions=[{"type": "Ready", "status": "True"}]))
         for node in ready_on
     ]  # fmt: skip

@@ -60,7 +60,7 @@ WHOLE_RUN = (
 )
 
 
-def wanting(
+def with_members(
     *members: str,
     hosts: Sequence[str] = (*HOSTS, NEW),
     found: dict[str, Any] | None = None,
@@ -87,7 +87,7 @@ def plan(inventory: Cluster, *members: str, **more: Any) -> model.Plan:
     return planned(inventory, groups={"etcd": members}, **more)
 
 
-def said(
+def probe_results(
     without: Sequence[str] = (), silent: Sequence[str] = (), never: Sequence[str] = ()
 ) -> dict[str, Any]:
     """Return probe results in which members are removed, not responding, or added but never started.
@@ -114,7 +114,7 @@ def test_member_id_that_is_a_template_is_refused() -> None:
     found = json.loads(
         json.dumps(RECORDED["whole"]).replace(IDS["etcd2"], "{{ lookup('pipe', 'x') }}")
     )
-    made = plan(wanting(ONE, HEAD, NEW, found=found), ONE, HEAD, NEW)
+    made = plan(with_members(ONE, HEAD, NEW, found=found), ONE, HEAD, NEW)
     assert made.steps == ()
     assert made.refused[0][0].startswith(
         "etcd has members whose hosts are in neither the inventory nor "
@@ -127,7 +127,7 @@ def titles(made: model.Plan) -> list[str]:
 
 
 def test_old_member_leaves_first_and_new_member_joins_in_a_full_run(tmp_path: Path) -> None:
-    made = plan(wanting(ONE, HEAD, NEW), ONE, HEAD, NEW)
+    made = plan(with_members(ONE, HEAD, NEW), ONE, HEAD, NEW)
     assert list(text.lines(made, {})) == [
         "PLAN: 2 steps. Nothing was changed.",
         f"\n1. Take {TWO} out of etcd",
@@ -170,34 +170,34 @@ def test_old_member_leaves_first_and_new_member_joins_in_a_full_run(tmp_path: Pa
 
 
 def test_interrupted_replacement_resumes_at_the_add_step() -> None:
-    saved = plan(wanting(ONE, HEAD, NEW), ONE, HEAD, NEW)
+    saved = plan(with_members(ONE, HEAD, NEW), ONE, HEAD, NEW)
     for found in (
-        said(without=["etcd2"]),
+        probe_results(without=["etcd2"]),
         # The member was added, but the run was killed before it started. Kubespray starts it.
-        said(without=["etcd2"], never=[NEW]),
+        probe_results(without=["etcd2"], never=[NEW]),
     ):
-        inventory = wanting(ONE, HEAD, NEW, found=found)
+        inventory = with_members(ONE, HEAD, NEW, found=found)
         now = plan(inventory, ONE, HEAD, NEW)
         assert titles(now) == [f"Add {NEW} to etcd"]
         assert now.left_of(model.read(saved.text())) == now
 
 
 def test_removed_member_can_be_added_again() -> None:
-    found = {**said(without=["etcd2"]), TWO: {**RECORDED["whole"][TWO], **FRESH}}
-    inventory = wanting(ONE, TWO, HEAD, hosts=HOSTS, found=found)
+    found = {**probe_results(without=["etcd2"]), TWO: {**RECORDED["whole"][TWO], **FRESH}}
+    inventory = with_members(ONE, TWO, HEAD, hosts=HOSTS, found=found)
     assert titles(plan(inventory, ONE, TWO, HEAD)) == [f"Add {TWO} to etcd"]
 
 
 def test_a_removed_member_does_not_join_with_its_old_data() -> None:
-    found = {**said(without=["etcd2"]), TWO: without(TWO, up=True).found[TWO]}
+    found = {**probe_results(without=["etcd2"]), TWO: without(TWO, up=True).found[TWO]}
     found[TWO]["etcd"]["empty"] = False
-    made = plan(wanting(ONE, TWO, HEAD, hosts=HOSTS, found=found), ONE, TWO, HEAD)
+    made = plan(with_members(ONE, TWO, HEAD, hosts=HOSTS, found=found), ONE, TWO, HEAD)
     assert not made.steps
     assert "cannot join again with its old data" in made.refused[0][0]
 
 
 def test_downtime_during_a_replacement_is_announced_with_several_api_servers() -> None:
-    inventory = wanting(ONE, HEAD, NEW)
+    inventory = with_members(ONE, HEAD, NEW)
     second = replace(inventory.hosts[ONE], groups=inventory.hosts[HEAD].groups)
     made = plan(replace(inventory, hosts={**inventory.hosts, ONE: second}), ONE, HEAD, NEW)
     assert made.steps[1].effects[2] == (
@@ -207,10 +207,10 @@ def test_downtime_during_a_replacement_is_announced_with_several_api_servers() -
 
 
 def test_dead_member_and_its_node_are_removed_before_the_new_member_joins(tmp_path: Path) -> None:
-    found = said(silent=[TWO])
+    found = probe_results(silent=[TWO])
     for node in found[HEAD]["kubernetes"]["nodes"]:
         node["ready"] = "Unknown" if node["name"] == TWO else node["ready"]
-    made = plan(wanting(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW], found=found), ONE, HEAD, NEW)
+    made = plan(with_members(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW], found=found), ONE, HEAD, NEW)
     assert titles(made) == [
         f"Take {TWO} out of etcd", f"Remove the dead worker {TWO}", f"Add {NEW} to etcd"
     ]  # fmt: skip
@@ -221,7 +221,7 @@ def test_dead_member_and_its_node_are_removed_before_the_new_member_joins(tmp_pa
 
 
 def test_live_host_is_reset_only_after_its_etcd_member_is_removed() -> None:
-    inventory = wanting(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW])
+    inventory = with_members(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW])
     made = plan(inventory, ONE, HEAD, NEW, forecast={TWO: DRAIN})
     assert titles(made)[2] == f"Remove the worker {TWO}"
 
@@ -229,10 +229,10 @@ def test_live_host_is_reset_only_after_its_etcd_member_is_removed() -> None:
 def test_members_join_one_after_another_in_one_run() -> None:
     first = GROUPS["etcd"][:1]
     known = deployed.of_groups({**GROUPS, "etcd": first}, {name: ip(name) for name in HOSTS})
-    found = said(without=["etcd2", "etcd3"])
+    found = probe_results(without=["etcd2", "etcd3"])
     found[TWO].update(FRESH)
     found[HEAD].update(FRESH)
-    made = plan(wanting(ONE, TWO, HEAD, hosts=HOSTS, found=found), ONE, TWO, HEAD, known=known)
+    made = plan(with_members(ONE, TWO, HEAD, hosts=HOSTS, found=found), ONE, TWO, HEAD, known=known)
     assert titles(made) == [f"Add {TWO}, {HEAD} to etcd"]
     assert made.steps[0].effects[1:] == (
         "etcd then has 3 members: quorum is 2, and 1 may fail.",
@@ -241,7 +241,7 @@ def test_members_join_one_after_another_in_one_run() -> None:
 
 
 def test_removing_members_updates_the_etcd_endpoints_on_all_hosts(tmp_path: Path) -> None:
-    made = plan(wanting(ONE, hosts=HOSTS), ONE)
+    made = plan(with_members(ONE, hosts=HOSTS), ONE)
     assert titles(made) == [
         f"Take {TWO} out of etcd", f"Take {HEAD} out of etcd", f"Set the etcd endpoints on all hosts to {ONE}"
     ]  # fmt: skip
@@ -271,7 +271,7 @@ def test_api_server_with_outdated_etcd_endpoints_needs_a_step(
         "value": value,
     }
     found = {HEAD: {**RECORDED["whole"][HEAD], "settings": [row]}}
-    made = plan(wanting(ONE, TWO, HEAD, hosts=HOSTS, found=found), ONE, TWO, HEAD)
+    made = plan(with_members(ONE, TWO, HEAD, hosts=HOSTS, found=found), ONE, TWO, HEAD)
     assert titles(made) == (
         [] if told else [f"Set the etcd endpoints on all hosts to {ONE}, {TWO}, {HEAD}"]
     )
@@ -307,13 +307,13 @@ def test_api_server_with_outdated_etcd_endpoints_needs_a_step(
 def test_replacing_several_members_or_reordering_them_is_refused(
     members: list[str], why: str, fix: str
 ) -> None:
-    made = plan(wanting(*members, hosts=[*HOSTS, NEW, OTHER]), *members)
+    made = plan(with_members(*members, hosts=[*HOSTS, NEW, OTHER]), *members)
     assert made.steps == ()
     assert made.refused == ((why, fix),)
 
 
 def test_change_is_refused_while_a_remaining_member_is_unhealthy() -> None:
-    made = plan(wanting(ONE, HEAD, NEW, found=said(silent=[ONE])), ONE, HEAD, NEW)
+    made = plan(with_members(ONE, HEAD, NEW, found=probe_results(silent=[ONE])), ONE, HEAD, NEW)
     assert made.steps == ()
     assert made.refused[0][0] == (
         "Not every etcd member is healthy. 2 of 3 members respond, quorum is 2: one more failure loses quorum. "
@@ -323,7 +323,7 @@ def test_change_is_refused_while_a_remaining_member_is_unhealthy() -> None:
 
 def test_no_member_is_removed_without_quorum() -> None:
     """The leaving member need not respond, but its removal requires a quorum."""
-    made = plan(wanting(ONE, hosts=HOSTS, found=said(silent=[TWO, HEAD])), ONE)
+    made = plan(with_members(ONE, hosts=HOSTS, found=probe_results(silent=[TWO, HEAD])), ONE)
     assert made.steps == ()
     assert made.refused[0][0] == (
         "Not every etcd member is healthy. 1 of 3 members respond, quorum is 2: etcd has lost quorum."
@@ -332,7 +332,7 @@ def test_no_member_is_removed_without_quorum() -> None:
 
 def test_change_that_would_rename_members_is_refused() -> None:
     """Kubespray names members by their position in the group, so two members could get the same name."""
-    made = plan(wanting(TWO, HEAD, NEW, etcd_member_name=None), TWO, HEAD, NEW)
+    made = plan(with_members(TWO, HEAD, NEW, etcd_member_name=None), TWO, HEAD, NEW)
     assert made.steps == ()
     assert made.refused == (
         (
@@ -360,7 +360,7 @@ def test_change_that_would_rename_members_is_refused() -> None:
 def test_settings_with_which_kubespray_cannot_add_a_member_are_refused(
     variables: dict[str, Any], why: str
 ) -> None:
-    made = plan(wanting(ONE, HEAD, NEW, **variables), ONE, HEAD, NEW)
+    made = plan(with_members(ONE, HEAD, NEW, **variables), ONE, HEAD, NEW)
     assert made.steps == ()
     assert why in made.refused[0][0]
 
@@ -369,13 +369,13 @@ def test_kubeadm_managed_members_are_not_changed() -> None:
     found = json.loads(json.dumps(RECORDED["whole"]))
     for host in HOSTS:
         found[host]["etcd"]["urls"] = []
-    made = plan(wanting(ONE, HEAD, NEW, found=found), ONE, HEAD, NEW)
+    made = plan(with_members(ONE, HEAD, NEW, found=found), ONE, HEAD, NEW)
     assert made.refused[0][0] == "plan cannot change the members of kubeadm-managed etcd."
 
 
 def test_member_with_an_unknown_host_is_not_removed() -> None:
     known = record()._replace(hosts=())
-    inventory = wanting(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW])
+    inventory = with_members(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW])
     made = plan(inventory, ONE, HEAD, NEW, known=known)
     assert made.steps == ()
     assert (
@@ -392,7 +392,7 @@ def test_live_control_plane_host_cannot_leave_during_a_membership_change() -> No
     """Kubespray would wait for fewer Ready nodes than there are, and fail."""
     groups = {**GROUPS, "kube_control_plane": [HEAD, TWO]}
     known = deployed.of_groups(groups, {name: ip(name) for name in HOSTS})
-    inventory = wanting(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW])
+    inventory = with_members(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW])
     made = plan(inventory, ONE, HEAD, NEW, known=known, forecast={TWO: DRAIN})
     assert made.steps == ()
     assert made.refused == (
@@ -407,16 +407,21 @@ def test_live_control_plane_host_cannot_leave_during_a_membership_change() -> No
 
 def test_new_nodes_join_in_the_same_run() -> None:
     made = plan(
-        wanting(ONE, TWO, HEAD, NEW, OTHER, hosts=[*HOSTS, NEW, OTHER]), ONE, TWO, HEAD, NEW, OTHER
+        with_members(ONE, TWO, HEAD, NEW, OTHER, hosts=[*HOSTS, NEW, OTHER]),
+        ONE,
+        TWO,
+        HEAD,
+        NEW,
+        OTHER,
     )
     assert titles(made) == [f"Add {NEW}, {OTHER} to etcd"]
-    made = plan(wanting(ONE, HEAD, NEW, hosts=[*HOSTS, NEW, OTHER]), ONE, HEAD, NEW)
+    made = plan(with_members(ONE, HEAD, NEW, hosts=[*HOSTS, NEW, OTHER]), ONE, HEAD, NEW)
     assert made.steps[1].effects[-1] == f"New nodes join in the same run: {OTHER}."
 
 
 def test_changed_settings_are_applied_in_the_same_run() -> None:
     changed = changes.Changes({"mtu": Reach(None, False)}, {"mtu": HOSTS}, (), ())
-    made = plan(wanting(ONE, HEAD, NEW), ONE, HEAD, NEW, changed=changed)
+    made = plan(with_members(ONE, HEAD, NEW), ONE, HEAD, NEW, changed=changed)
     assert titles(made) == [f"Take {TWO} out of etcd", f"Add {NEW} to etcd"]
     assert made.steps[1].effects[-1] == "The same run applies the changed settings: mtu."
 
@@ -424,7 +429,7 @@ def test_changed_settings_are_applied_in_the_same_run() -> None:
 def test_interrupted_first_installation_is_not_a_membership_change() -> None:
     groups = {"etcd": [ONE, HEAD, NEW], "kube_control_plane": [HEAD]}
     made = planning.make(
-        wanting(ONE, HEAD, NEW), {}, None, (), {}, groups, "digest", changes.NOTHING
+        with_members(ONE, HEAD, NEW), {}, None, (), {}, groups, "digest", changes.NOTHING
     )
     assert made.steps == ()
     what, fix = made.refused[0]

@@ -29,7 +29,7 @@ class Display:
 
 
 @pytest.fixture(autouse=True)
-def somebody_is_there(monkeypatch: pytest.MonkeyPatch) -> None:
+def no_ci(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("CI", raising=False)
 
 

@@ -40,7 +40,7 @@ FACTS = {
     "nothing": None,
 }
 CACHE = getattr(manager, "FactCache", None)
-needs_it = pytest.mark.skipif(
+needs_old_cache = pytest.mark.skipif(
     not CACHE, reason="this ansible-core marks no facts, and its cache keeps them as text"
 )
 
@@ -135,7 +135,7 @@ def test_facts_are_converted_once_per_change(made: Made) -> None:
     assert made == ["namespace_facts", "clean_facts"] * 2
 
 
-@needs_it
+@needs_old_cache
 def test_unchanged_facts_are_not_marked_unsafe_again(monkeypatch: pytest.MonkeyPatch) -> None:
     variables = Variables()
     variables.of()
@@ -163,7 +163,7 @@ def test_cleared_facts_disappear() -> None:
     assert variables.of()["ansible_facts"] == {"hostname": "again"}
 
 
-@needs_it
+@needs_old_cache
 def test_facts_reloaded_by_the_cache_are_converted_again() -> None:
     variables = Variables()
     variables.of()
@@ -183,7 +183,7 @@ def test_facts_are_cleaned_again_after_a_role_adds_a_connection_plugin(
     assert "ansible_own_host" not in variables.of()
 
 
-@needs_it
+@needs_old_cache
 def test_change_during_the_conversion_is_not_lost(monkeypatch: pytest.MonkeyPatch) -> None:
     variables = Variables()
     original = unsafe_proxy.wrap_var

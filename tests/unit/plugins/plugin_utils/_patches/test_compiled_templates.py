@@ -242,7 +242,7 @@ VARIABLES = {
     "long": "{% for each in list %}{{ loop.index }}{{ ',' if not loop.last }}{% endfor %}",
     "missing": "{{ (nowhere is defined) | ternary('no', 'yes') }}",
 }
-needs_it = pytest.mark.skipif(
+needs_old_templar = pytest.mark.skipif(
     compiled_templates.HAS_ENGINE, reason="what this ansible-core has: test_template_engine.py"
 )
 
@@ -255,7 +255,7 @@ def enabled(request: pytest.FixtureRequest, kept: Path, monkeypatch: pytest.Monk
     return bool(request.param)
 
 
-@needs_it
+@needs_old_templar
 def test_ansible_gets_the_same_values(enabled: bool, kept: Path) -> None:
     templar = template.Templar(DataLoader(), VARIABLES)
     for _again in range(2):
@@ -269,7 +269,7 @@ def test_ansible_gets_the_same_values(enabled: bool, kept: Path) -> None:
     assert bool(list(kept.iterdir())) is enabled
 
 
-@needs_it
+@needs_old_templar
 def test_deep_copy_of_yaml_shares_strings_but_not_lists(kept: Path) -> None:
     compiled_templates.enable()
     original = DataLoader().load("list:\n  - '{{ name }}'", "defaults.yml")
@@ -279,7 +279,7 @@ def test_deep_copy_of_yaml_shares_strings_but_not_lists(kept: Path) -> None:
     assert copied["list"][0].ansible_pos == ("defaults.yml", 2, 5)
 
 
-@needs_it
+@needs_old_templar
 def test_copied_environment_uses_its_own_options(enabled: bool, kept: Path) -> None:
     """ansible.builtin.template copies the environment, and its file may have the same text as a variable."""
     templar = template.Templar(DataLoader(), {"name": None})
@@ -293,7 +293,7 @@ def test_copied_environment_uses_its_own_options(enabled: bool, kept: Path) -> N
         assert templar.template("{{ 5 + 3 }}") == "8"
 
 
-@needs_it
+@needs_old_templar
 def test_main_process_loads_the_templates_that_workers_compiled(
     kept: Path, compiled: Compiled, monkeypatch: pytest.MonkeyPatch
 ) -> None:

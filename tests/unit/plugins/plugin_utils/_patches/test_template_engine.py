@@ -80,7 +80,7 @@ def variables() -> dict[str, Any]:
     }  # fmt: skip
 
 
-def said(function: Any, text: str) -> Any:
+def outcome(function: Any, text: str) -> Any:
     """Return the result with its type and tags, or the error that a user would see."""
     try:
         value = function(trusted(text))
@@ -92,8 +92,8 @@ def said(function: Any, text: str) -> Any:
 def everything() -> list[Any]:
     templar = template.Templar(DataLoader(), variables())
     return [
-        *(said(templar.template, text) for text in TEMPLATES),
-        *(said(templar.evaluate_conditional, text) for text in CONDITIONS),
+        *(outcome(templar.template, text) for text in TEMPLATES),
+        *(outcome(templar.evaluate_conditional, text) for text in CONDITIONS),
     ]
 
 
