@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The user's application, which stays on the cluster through its life."""
+"""A sample user application that runs on the cluster throughout its life cycle."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from _background import failure
 from _kubernetes import apply, assert_rolled_out, items, kubectl, settles
 
 NAMESPACE, PORT, VOLUME = "shop", 30080, "/srv/shop"
-# It creates its data and its Secret's value once. After a loss it creates other ones.
+# The pod generates its volume data and its Secret value only if they are missing, so a loss shows as a new value.
 _STORE = """
 trap exit TERM; cd /run/secrets/kubernetes.io/serviceaccount
 secret() {
@@ -30,7 +30,7 @@ sleep infinity & wait
 
 
 def volume_host(cluster):
-    """The second host of the first inventory."""
+    """Return the host of the application's volume: the second host of the initial inventory."""
     return [*cluster._known][1]
 
 
@@ -119,7 +119,7 @@ def state(cluster):
 
 
 def outage(cluster):
-    """Like a load balancer, try each node. Empty if one answers."""
+    """Try the NodePort on each node, like a load balancer. Return the errors, or "" if any node responds."""
     errors = []
     for address in [*cluster.hosts.values()]:
         errors.append(failure(http.client.HTTPConnection(address, PORT, timeout=3), "/"))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Clients that ask etcd, the API or a Service all the time while a cluster is changed."""
+"""Clients that continuously poll etcd, the API or a Service while the cluster is changed."""
 
 from __future__ import annotations
 
@@ -15,15 +15,15 @@ from typing import Any
 from _cluster import Cluster, LabCluster
 from _kubernetes import apply, assert_rolled_out, kubectl, web
 
-# Of an outage while etcd restarts. Where a member was the leader, the others wait five seconds before they elect one.
+# The longest accepted outage while etcd restarts. If the leader restarts, the others wait five seconds to elect one.
 MOST_SECONDS = 60
 _ANSWERED = "/run/k8n-answered"
-# In the asking pod and on its host.
+# The log directory, at the same path in the polling pod and on its host.
 _ASKED = "/run/k8n-service"
 
 
 def api(addresses: Sequence[str]) -> str:
-    """A command that asks these API servers for its node, which needs etcd: as a balancer does, until one answers."""
+    """Return a command that reads the host's Node, which needs etcd, from each API server until one responds."""
     curl = (
         "curl --silent --fail --max-time 3 --output /dev/null --cacert /etc/kubernetes/ssl/ca.crt "
         "--cert /var/lib/kubelet/pki/kubelet-client-current.pem"
@@ -33,7 +33,7 @@ def api(addresses: Sequence[str]) -> str:
 
 @contextmanager
 def outages(cluster: Cluster, host: str, command: str) -> Iterator[list[float]]:
-    """Run a command on a host twice a second. Afterwards the list has for how many seconds it failed, each time."""
+    """Run a command on a host twice a second. After the block, the list holds each outage's length in seconds."""
     note = f"echo $began $(date +%s.%N) $code >> {_ANSWERED}"
     loop = f"while sleep 0.5; do began=$(date +%s.%N); {command}; code=$?; {note}; done"
     cluster.said(
@@ -55,7 +55,7 @@ def outages(cluster: Cluster, host: str, command: str) -> Iterator[list[float]]:
 
 
 def ask_a_service(cluster: LabCluster, host: str) -> None:
-    """Start a Service, and a pod on this host that asks it from now on."""
+    """Start a Service, and a pod on `host` that polls it continuously."""
     apply(cluster, _workload(cluster.image))
     assert_rolled_out(cluster, "deployment/web")
     address = kubectl(cluster, "get service web -o jsonpath={.spec.clusterIP}")
@@ -64,7 +64,7 @@ def ask_a_service(cluster: LabCluster, host: str) -> None:
 
 
 def assert_no_request_lost(cluster: Cluster, host: str) -> None:
-    """Of those since ask_a_service(); what that has started goes."""
+    """Assert that no request has failed since ask_a_service(), and delete the objects that it created."""
     answers = cluster.said(host, f"cat {_ASKED}/log").split()
     kubectl(
         cluster, "delete --cascade=foreground daemonset/asker deployment/web service/web pdb/web"
@@ -75,7 +75,7 @@ def assert_no_request_lost(cluster: Cluster, host: str) -> None:
 
 
 def _workload(image: str) -> list[dict[str, Any]]:
-    """Two pods behind a Service, as somebody writes them who wants no request to be lost when a node is drained."""
+    """Return a Service with two pods and a disruption budget, designed to lose no request during a drain."""
     daemons, service = web(image)
     template = daemons["spec"]["template"]
     (container,) = template["spec"]["containers"]
@@ -93,8 +93,8 @@ def _workload(image: str) -> list[dict[str, Any]]:
             {
                 **container,
                 "readinessProbe": {"httpGet": {"path": "/", "port": 8080}, "periodSeconds": 2},
-                # Until no node sends it anything any longer. As the first process haproxy ignores SIGTERM, for which
-                # Kubespray's drain would wait five minutes.
+                # Keep serving until every node has removed the endpoint, then stop haproxy. As PID 1 it ignores
+                # SIGTERM, so Kubespray's drain would wait five minutes.
                 "lifecycle": {
                     "preStop": {"exec": {"command": ["sh", "-c", "sleep 10 && kill -USR1 1"]}}
                 },
@@ -120,7 +120,7 @@ def _workload(image: str) -> list[dict[str, Any]]:
 
 
 def _asker(image: str, address: str, host: str) -> dict[str, Any]:
-    """A pod that asks the Service all the time; a drain leaves it where it is."""
+    """Return a DaemonSet whose single pod polls the Service. A drain does not evict DaemonSet pods."""
     labels = {"app": "asker"}
     ask = f"curl --silent --fail --max-time 5 --output /dev/null http://{address}/"
     loop = f"while sleep 0.5; do if {ask}; then echo ok; else echo lost; fi >> {_ASKED}/log; done"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What runs beside a playbook: clients, and the firmware that restarts a host."""
+"""Background activity during a playbook run: polling clients, and simulated firmware that restarts hosts."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ QUICK_SHUTDOWN = (
 
 @contextlib.contextmanager
 def repeated(action: Callable[[], object]) -> Iterator[list[object]]:
-    """Call it twice a second in the background, and collect what it returns."""
+    """Call `action` twice a second in a background thread, and collect its return values."""
     stop, results = threading.Event(), []
 
     def loop() -> None:
@@ -44,7 +44,7 @@ def repeated(action: Callable[[], object]) -> Iterator[list[object]]:
 
 
 class Firmware:
-    """A container exits when it reboots. This starts it again, unless it is broken."""
+    """Restarts lab hosts that rebooted, since a container exits on reboot. The host `broken` stays down."""
 
     def __init__(self, cluster: LabCluster, broken: str) -> None:
         self.cluster, self.broken = cluster, broken
@@ -71,7 +71,7 @@ class Firmware:
 
 
 def failure(connection: http.client.HTTPConnection, path: str) -> str:
-    """Empty if one GET succeeds."""
+    """Send one GET request. Return "" if it succeeds, otherwise a description of the failure."""
     with contextlib.closing(connection):
         try:
             connection.request("GET", path)

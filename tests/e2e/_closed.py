@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster in the closed place: hosts of the lab without a way out, what serves them, and the cluster's directory."""
+"""An air-gapped cluster: lab hosts without internet access, their mirror, and the cluster directory."""
 
 from __future__ import annotations
 
@@ -28,9 +28,9 @@ SAMPLE = "inventory/sample/group_vars/all/all.yml"
 
 
 def use_installed() -> Path | None:
-    """For a script that nox did not start: let its commands find .venv's Ansible and the collections.
+    """Set up PATH and the collections path for a script that runs outside nox.
 
-    Returns the folder of the installed Kubespray, None where there is none.
+    Return the directory of the installed Kubespray, or None if it is not installed.
     """
     os.environ["ANSIBLE_COLLECTIONS_PATH"] = COLLECTIONS_PATH
     os.environ["PATH"] = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
@@ -44,9 +44,9 @@ def cluster(
     made: LabCluster,
     inventory: Mapping[str, object],
 ) -> LabCluster:
-    """Boot its hosts with the place in reach and make its directory; stack takes it all down again.
+    """Boot the hosts, start the mirror and create the cluster directory. Closing `stack` tears them down.
 
-    inventory: what is added to the source of ip_list.
+    `inventory` holds extra options for the ip_list inventory file.
     """
     made.up()
     stack.callback(made.lab, "down")
@@ -60,7 +60,7 @@ def cluster(
 
 
 def lacks(release: str) -> str | None:
-    """What to do where neither this release nor a stand-in for it can be had, None where one can."""
+    """Return a hint if neither this Kubespray release nor its stand-in is available, otherwise None."""
     return None if _next.stands_in(release) else missing(release)
 
 
@@ -72,8 +72,8 @@ def cluster_of(
     made: LabCluster,
     inventory: Mapping[str, object],
 ) -> LabCluster:
-    """The same with another Kubespray than the installed one, by its tag or branch, and in that one's place."""
-    # Half a gigabyte for each release, of which pytest would keep three times as much.
+    """Like cluster(), but install the Kubespray tag or branch `release` and build a mirror for it."""
+    # Each release takes half a gigabyte, and pytest would keep the last three runs.
     stack.callback(shutil.rmtree, made.directory / ".k8n" / "controller", ignore_errors=True)
     stands_in = _next.stands_in(release)
     if stands_in:
@@ -87,10 +87,10 @@ def cluster_of(
 
 
 def _source(kubespray: Path, folder: Path) -> dict[str, str]:
-    """What init is told of the sample's source.
+    """Return the init variables that locate Kubespray's sample inventory.
 
-    An installed collection has no sample. Where no repository of Kubespray is on this machine either, a folder that
-    looks like a checkout of the installed one stands for it, with a sample in which nothing is set.
+    The installed collection has no sample. If Kubespray's repository is missing too, build a fake checkout from the
+    installed collection, with an empty sample.
     """
     if REPOSITORY.is_dir():
         return {"k8n_kubespray_source": str(REPOSITORY)}

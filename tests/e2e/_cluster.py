@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster as its user has it: a list of addresses, a directory made by init, and runs of its site.yml."""
+"""Drive a cluster as a user does: a list of addresses, a directory created by init, and playbook runs."""
 
 from __future__ import annotations
 
@@ -26,31 +26,31 @@ import yaml
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 LAB = [sys.executable, str(ROOT / "tests" / "lab" / "lab.py")]
-# The callback by which the audit is held against Kubespray's own checks, too.
+# The callback that records task results. tests/integration/test_gates.py uses it too.
 RECORDER = ROOT / "tests" / "integration" / "gates"
 DEPLOY = ("ansible-playbook", "site.yml", "-b")
-# The same in one command, also where the directory is not there yet; -b is its own business.
+# Also creates the cluster directory if it is missing, and needs no -b.
 UP = ("ansible-playbook", "k8n.cluster.up")
 VERIFY = ("ansible-playbook", "k8n.cluster.verify", "-b")
 PLAN = ("ansible-playbook", "k8n.cluster.plan", "-b")
 APPLY = ("ansible-playbook", "k8n.cluster.apply", "-b")
-# For a plan that resets a host.
+# The confirmation that a plan needs if it resets a host.
 NAMED = ("-e", "k8n_reset=cluster.local")
 SNAPSHOT = ("ansible-playbook", "k8n.cluster.snapshot", "-b")
 KUBESPRAY = ("ansible-playbook", "k8n.cluster.kubespray", "-b")
 ADOPT = ("ansible-playbook", "k8n.cluster.adopt", "-b")
-# ip_list's vars for what is not about downloads: kubelet pulls its images itself, without 26 tasks for each of them,
-# which take 15 to 50 s of a run of cluster.yml.
+# ip_list `vars` for tests that are not about downloads. The kubelet pulls the images itself, which skips 26 tasks per
+# image and saves 15 to 50 s per run of cluster.yml.
 NO_DOWNLOADS = {"all": {"download_container": False}}
-# Seconds. On two cores that do nothing else the longest run takes ten minutes.
+# Timeout in seconds. The longest run takes ten minutes on two idle cores.
 RUN_AT_MOST = 3600
-# The status of a killed run, here or through ssh.
+# The exit status of a killed run: local, or over SSH.
 KILLED = (-signal.SIGKILL, 255)
 
 
 @dataclass(frozen=True)
 class Result:
-    """How one task ended on one host (passes, not_run, fails or unreachable), and when, in seconds of the epoch."""
+    """The result of one task on one host. `state` is passes, not_run, fails or unreachable; `at` is Unix time."""
 
     play: str
     at: float
@@ -67,7 +67,7 @@ class Result:
 
 @dataclass(frozen=True)
 class Ran:
-    """An ended run: its exit status (negative: the signal), what its user saw, and every result in order."""
+    """A finished run: its exit status (negative for a signal), its output, and all task results in order."""
 
     code: int
     output: str
@@ -75,7 +75,7 @@ class Ran:
     seconds: float
 
     def stopped_at(self) -> set[tuple[str, str]]:
-        """Where it ended: host and task of each failure of the last task that failed."""
+        """Return (host, task) for each failure of the last task that failed."""
         failed = [result for result in self.results if result.state == "fails"]
         return {(each.host, each.task) for each in failed if each.place == failed[-1].place}
 
@@ -84,18 +84,18 @@ class Ran:
 
 
 def _named(addresses: Sequence[str]) -> dict[str, str]:
-    """The addresses by the names that ip_list gives to their hosts."""
+    """Map the host names that ip_list generates to their addresses."""
     return {f"node-{address.replace('.', '-')}": address for address in addresses}
 
 
 class Cluster:
-    """Hosts, and the directory from which everything is run."""
+    """A set of hosts and the cluster directory in which commands run."""
 
     def __init__(self, folder: Path, addresses: Sequence[str], ssh: Sequence[str]) -> None:
-        """ssh: the options of ssh for a login on the hosts."""
+        """`ssh` holds the ssh options for logging in to the hosts."""
         self.folder, self.ssh = folder, ssh
         self.hosts = _named(addresses)
-        # Also those that have left the list.
+        # Also includes hosts that were removed from the inventory.
         self._known = _named(addresses)
         self.directory = folder / "cluster"
         self._runs = 0
@@ -104,14 +104,14 @@ class Cluster:
         self._groups_of: list[str] = []
 
     def on_host(self, host: str, command: str) -> subprocess.CompletedProcess[str]:
-        """Run a shell text of the tests' own on a host, as its login, and return what came of it."""
+        """Run a shell command on a host as the SSH user, without checking its exit status."""
         return subprocess.run(
             ["ssh", *self.ssh, "-o", "ConnectTimeout=10", self._known[host], command],
             capture_output=True, text=True, check=False, timeout=120,
         )  # fmt: skip
 
     def said(self, host: str, command: str) -> str:
-        """The standard output of a command that must succeed on a host."""
+        """Run a command on a host, assert that it succeeds, and return its stdout."""
         done = self.on_host(host, command)
         assert done.returncode == 0, f"{command} on {host}: {done.stdout}{done.stderr}"
         return done.stdout.strip()
@@ -119,10 +119,10 @@ class Cluster:
     def init(
         self, given: Mapping[str, object], files: Mapping[str, str], inventory: Mapping[str, object]
     ) -> None:
-        """Make the directory with k8n.cluster.init.
+        """Create the cluster directory with k8n.cluster.init.
 
-        given are its further variables, files the texts by name for group_vars/k8s_cluster, and inventory is added to
-        the source of ip_list.
+        `given` holds extra variables for init. `files` maps file names in group_vars/k8s_cluster to their content.
+        `inventory` holds extra options for the ip_list inventory file.
         """
         variables = {
             "k8n_dir": str(self.directory),
@@ -141,7 +141,7 @@ class Cluster:
             path.write_text(text, encoding="utf-8")
 
     def install(self, version: str) -> None:
-        """Have k8n.cluster.controller put this release of Kubespray there, with which all is run from then on."""
+        """Install this Kubespray version with k8n.cluster.controller. All later commands use it."""
         given = {
             "k8n_dir": str(self.directory),
             "kubespray_version": version,
@@ -158,7 +158,7 @@ class Cluster:
         )
 
     def listed(self, addresses: Sequence[str]) -> None:
-        """Write these addresses, and no others, into the inventory: from now on they are the cluster's hosts."""
+        """Replace the inventory's node list with these addresses."""
         source = self.directory / "cluster.k8n.yml"
         head, _nodes, rest = source.read_text(encoding="utf-8").partition("nodes:\n")
         others = rest.splitlines(keepends=True)
@@ -170,7 +170,7 @@ class Cluster:
         self._known |= self.hosts
 
     def sets(self, option: str, value: object) -> None:
-        """Write an option of ip_list into the inventory, in place of what it was; None takes it out."""
+        """Set an ip_list option in the inventory file, or remove it if `value` is None."""
         source = self.directory / "cluster.k8n.yml"
         lines = source.read_text(encoding="utf-8").splitlines(keepends=True)
         kept = [line for line in lines if not line.startswith(f"{option}:")]
@@ -180,11 +180,11 @@ class Cluster:
 
     @property
     def is_deployed(self) -> bool:
-        """Whether a run has ended well here: then its cluster is written down."""
+        """True if the state file exists, which a successful deployment writes."""
         return self._record.is_file()
 
     def recorded(self) -> dict[str, Any]:
-        """What is written down of the deployed cluster."""
+        """Return the content of the state file, .k8n/deployed.json."""
         found: dict[str, Any] = json.loads(self._record.read_text(encoding="utf-8"))
         return found
 
@@ -196,7 +196,7 @@ class Cluster:
         """The hosts of each group, as Ansible sees the inventory."""
         sources = (self.directory / "cluster.k8n.yml", self._record)
         written = [path.read_text(encoding="utf-8") for path in sources if path.is_file()]
-        # Each kubectl needs them, and Ansible takes seconds.
+        # Cached, because every kubectl() call needs the groups and ansible-inventory takes seconds.
         if written != self._groups_of:
             listed = json.loads(self.run("ansible-inventory", "--list").output)
             self._groups = {
@@ -208,9 +208,9 @@ class Cluster:
         return self._groups
 
     def run(self, *argv: str, cwd: Path | None = None, watch: Watch | None = None) -> Ran:
-        """Run a command of the venv as a user would, and look at its results while they come.
+        """Run a command as a user would, and record its task results.
 
-        watch is asked about each; once it answers, its action is taken (see Watch).
+        If `watch` is given, its action runs once, at the first result that matches its pattern.
         """
         record = self.folder / f"run-{self._runs + 1}.jsonl"
         record.write_text("")
@@ -251,14 +251,14 @@ class Cluster:
         return Ran(process.wait(), self.outputs[-1], results, time.monotonic() - began)
 
     def _ansible(self, process, _record):
-        """The process that leads the run's process group."""
+        """Return the leader of the run's process group."""
         return process
 
     def state_file(self, name):
         return json.loads((self.directory / ".k8n" / name).read_text(encoding="utf-8"))
 
     def set_variables(self, **variables):
-        """Each in a file of its own. None removes it."""
+        """Write each variable to its own group_vars file. A value of None removes the file."""
         for name, value in variables.items():
             path = self.directory / f"group_vars/k8s_cluster/zz-{name}.yml"
             path.unlink(missing_ok=True)
@@ -266,11 +266,11 @@ class Cluster:
                 path.write_text(yaml.safe_dump({name: value}), encoding="utf-8")
 
     def paste(self, line: str) -> Ran:
-        """Run a printed command."""
+        """Run a command that the product printed, as if pasted into a shell."""
         return self.run("sh", "-c", line)
 
     def _environment(self, record: Path) -> dict[str, str]:
-        # Short, for the sockets of ssh; of this cluster only, since the next one may have the same addresses.
+        # SSH control sockets need a short path. Keep it per cluster, because the next one may reuse the addresses.
         sockets = self.folder / "cp"
         sockets.mkdir(exist_ok=True)
         return {
@@ -284,11 +284,11 @@ class Cluster:
 
 
 class LabCluster(Cluster):
-    """A cluster of the lab's hosts."""
+    """A cluster on lab hosts."""
 
     def __init__(self, folder: Path, name: str, addresses: Sequence[str]) -> None:
         self.name, self.spec = name, folder / "lab.yml"
-        # What the tests' own pods run, and the versions of all that is served; set by whoever serves it.
+        # The image for the tests' own pods, and the component versions. Set by the code that starts the mirror.
         self.image = ""
         self.versions: dict[str, str] = {}
         self.power_losses = 0
@@ -296,7 +296,7 @@ class LabCluster(Cluster):
         super().__init__(folder, addresses, ["-F", str(self.state / "ssh_config")])
 
     def run(self, *argv: str, cwd: Path | None = None, watch: Watch | None = None) -> Ran:
-        """As a user would; what a whole deploy took is kept for .cache/e2e.md."""
+        """Run a command, and record the duration of each successful deployment for .cache/e2e.md."""
         ran = super().run(*argv, cwd=cwd, watch=watch)
         if argv[:2] in (DEPLOY[:2], UP) and ran.code == 0:
             _measured.keep(self.name, f"run {self._runs}", ran, len(self.hosts), self.versions)
@@ -311,7 +311,7 @@ class LabCluster(Cluster):
         subprocess.run([*LAB, arguments[0], str(self.spec), *arguments[1:]], check=True)
 
     def up(self, **options: object) -> None:
-        """Boot new hosts. options are added to the spec of the lab."""
+        """Boot new hosts. `options` are added to the lab spec."""
         self.write_spec(**options)
         self.lab("up")
 
@@ -321,22 +321,22 @@ class LabCluster(Cluster):
         self.spec.write_text(yaml.safe_dump(spec), encoding="utf-8")
 
     def off(self, host: str) -> None:
-        """Cut a host's power, and what is open to it from here: by itself ssh waits a minute for a silent host."""
+        """Cut a host's power and close this machine's connections to it, which ssh would keep for a minute."""
         self.power_losses += 1
         self.lab("off", host)
-        # Without the kernel's help that minute passes.
+        # If the kernel cannot destroy sockets, ssh just waits for its timeout.
         subprocess.run(["ss", "-K", "dst", self._known[host]], capture_output=True, check=False)
 
     def on(self, host):
         self.lab("on", host)
 
     def reinstall(self, host: str) -> None:
-        """A new operating system, with the same name, address and account."""
+        """Reinstall the host's operating system, keeping its name, address and SSH user."""
         self.off(host)
         self.lab("reinstall", host)
 
     def login(self) -> dict[str, str]:
-        """The inventory's variables by which Ansible logs in."""
+        """Return the inventory variables for the SSH login."""
         return {
             "ansible_user": "server",
             "ansible_ssh_private_key_file": str(self.state / "id_ed25519"),
@@ -345,19 +345,19 @@ class LabCluster(Cluster):
 
 @dataclass
 class Watch:
-    """What is done to a run (a function of its process) once a result matches what, a regular expression."""
+    """Call `action` with the running process as soon as a task result matches the regular expression `what`."""
 
     what: str
     action: Callable[[subprocess.Popen[bytes]], None]
 
 
 def kill(process: subprocess.Popen[bytes]) -> None:
-    """SIGKILL, which Ansible can neither catch nor tidy up after."""
+    """Kill the run's process group with SIGKILL, so that Ansible cannot clean up."""
     os.killpg(process.pid, signal.SIGKILL)
 
 
 def titles(cluster: Cluster) -> list[str]:
-    """Those of the steps of a new plan."""
+    """Run plan and return the titles of its steps."""
     return re.findall(r"^\d\. (.+)", well(cluster.run(*PLAN)), re.M)
 
 
@@ -368,14 +368,14 @@ def apply_until(cluster: Cluster, what: str, *options: str) -> None:
 
 
 def command_to_go_on(output: str) -> list[str]:
-    """The command that the end of a run prints."""
+    """Return the resume command that a failed run prints at the end."""
     match = re.search(r"^TO GO ON.*\n  (.+)\n", output, re.M)
     assert match, output[-3000:]
     return shlex.split(match[1])
 
 
 def well(ran: Ran) -> str:
-    """The output of a run that has ended well."""
+    """Assert that the run succeeded, and return its output."""
     assert ran.code == 0, ran.output[-5000:]
     return ran.output
 
@@ -387,7 +387,7 @@ ETCDCTL = (
 
 
 def assert_etcd_healthy(cluster: Cluster, members: Sequence[str]) -> None:
-    """These hosts, no more and no fewer, are etcd's members, and each is healthy over TLS."""
+    """Assert that exactly these hosts are the etcd members, and that all are healthy and require TLS."""
     first = members[0]
     listed = json.loads(cluster.said(first, f"{ETCDCTL} member list -w json"))["members"]
     wanted = sorted(f"https://{cluster.hosts[member]}:2379" for member in members)
@@ -399,12 +399,12 @@ def assert_etcd_healthy(cluster: Cluster, members: Sequence[str]) -> None:
 
 
 def assert_hosts(cluster: Cluster) -> None:
-    """What was promised of every host: its name, its line, a quick sudo, and containerd; etcd where it was placed."""
+    """Check every host's hostname, /etc/hosts entry, sudo speed and containerd, and where etcd runs."""
     groups = cluster.groups()
     for host, address in cluster.hosts.items():
         assert cluster.said(host, "hostname") == host
         assert cluster.said(host, f"getent hosts {host}").split()[0] == address
-        # The timeout ends a sudo that waits 20 s for a name server.
+        # The timeout catches a sudo that waits 20 s for a name server.
         assert cluster.said(host, "timeout 10 sudo -k -n id -u") == "0"
         assert cluster.said(host, "systemctl is-active containerd") == "active"
         version = cluster.said(host, "sudo /usr/local/bin/ctr version")

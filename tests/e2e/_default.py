@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The default cluster: the README's commands on the only control plane host, by a user with a sudo password."""
+"""The default cluster: a user with a sudo password runs the README's commands on the only control plane host."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ FIRST, SECOND, THIRD, SPARE = (f"node-{each.replace('.', '-')}" for each in ADDR
 RELEASE = "v2.31.0"
 PASSWORD = "sudo-password-of-the-operator"
 HOME = "/home/server"
-# The lab overrides these variables only because it cannot build the component beside them.
+# The lab overrides each of these variables only because it cannot build the component listed with it.
 NEEDS = {
     "kube_network_plugin": "calico/node",
     "image_command_tool": "containerd/nerdctl",
@@ -49,7 +49,7 @@ OFFLINE = (
 
 
 class DefaultCluster(LabCluster):
-    """Three etcd members and a spare host. Commands run on FIRST."""
+    """A cluster with three etcd members and a spare host. FIRST is also the control node."""
 
     def __init__(self, folder, place, newest_place):
         super().__init__(folder, folder.name, ADDRESSES)
@@ -59,13 +59,13 @@ class DefaultCluster(LabCluster):
         self.has_nodelocaldns = _supplied.read().has(NEEDS["enable_nodelocaldns"])
 
     def attach(self):
-        """Find the control node's files, which move whenever it boots."""
+        """Locate the control node's files under /proc. The path changes whenever the container boots."""
         pid = _lab.podman("inspect", "-f", "{{.State.Pid}}", f"k8n-{self.name}-{FIRST}")
         self.home = Path(f"/proc/{pid}/root{HOME}")
         self.directory = self.home / "prod"
 
     def on_host(self, host, command):
-        """As root and without SSH, so that the tests need no sudo password."""
+        """Run a command as root and without SSH, so that the tests need no sudo password."""
         return subprocess.run(
             [*LAB, "exec", str(self.spec), host, "sh", "-c", command],
             capture_output=True, text=True, check=False, timeout=120,
@@ -82,7 +82,7 @@ class DefaultCluster(LabCluster):
             )
             if host == SECOND:
                 _resolved.enable(self, host)
-        # The default hash would cost each task more of the CPU that all hosts share.
+        # With the default password hash, every task would use more of the CPU that all hosts share.
         self.said(
             host, f"echo server:{PASSWORD} | chpasswd -c SHA512 && rm /etc/sudoers.d/90-server"
         )
@@ -105,7 +105,7 @@ class DefaultCluster(LabCluster):
         return ran
 
     def _ansible(self, _process, record):
-        """The hosts are containers, so their processes can be signalled from here."""
+        """Find the run's process on the control node, which is a container and can be signalled from here."""
         found = []
         for path in Path("/proc").glob("[0-9]*/environ"):
             with suppress(OSError):
@@ -123,7 +123,7 @@ class DefaultCluster(LabCluster):
         return self.paste(shlex.join(["exec", *argv, *(["-K"] if asks else [])]), watch)
 
     def unpack(self, command, directory):
-        """Unpack the tar archive that a command of this machine prints, as the operator."""
+        """Run `command` locally, and unpack the tar archive that it prints on the control node as the operator."""
         archive = subprocess.check_output(command, cwd=ROOT)
         remote = f"mkdir -p {directory} && tar -x -C {directory}"
         subprocess.run(["ssh", *self.ssh, FIRST, remote], input=archive, check=True)
@@ -159,7 +159,7 @@ class DefaultCluster(LabCluster):
         self.unpack(["tar", "-c", "-C", wheels, "."], "wheels")
 
     def set_up_control_node(self):
-        """The README's installation, from wheels and a Kubespray directory."""
+        """Install as the README describes, but offline, from wheels and a Kubespray directory."""
         self.attach()
         self._supply(RELEASE)
         self.unpack(["tar", "-c", "-C", self.state, "id_ed25519"], ".ssh")
@@ -168,7 +168,7 @@ class DefaultCluster(LabCluster):
         self.install_collection()
 
     def configure(self, place, extra=""):
-        """Write the variables of the lab's mirror and kernel, and a test's own."""
+        """Write the group_vars for the lab's mirror and kernel, plus the test's own in `extra`."""
         variables = self.folder / "variables"
         variables.mkdir(exist_ok=True)
         for name, text in {**place.group_vars(self.gateway), "z-test.yml": extra}.items():
@@ -177,7 +177,7 @@ class DefaultCluster(LabCluster):
         self.unpack(["tar", "-c", "-C", variables, "."], "prod/group_vars/k8s_cluster")
 
     def deploy(self, extra=""):
-        """The README's `up`."""
+        """Run `up` as the README describes."""
         self.configure(self.place, extra)
         return self.shell(
             ". start/bin/activate && ansible-playbook k8n.cluster.up -K -e k8n_dir=prod "
@@ -199,20 +199,20 @@ class DefaultCluster(LabCluster):
         self.hosts = {each["name"]: each["address"] for each in self.recorded()["hosts"]}
 
     def on(self, host):
-        """A real host would also reset the control node's old connections."""
+        """Power on the host, and reset the control node's stale connections to it, as a real host would."""
         super().on(host)
         self.attach()
         self.on_host(FIRST, f"ss -K dst {self._known[host]} dport 22")
 
     def reinstall(self, host):
         super().reinstall(host)
-        # As after the minute in which ssh gives up on a silent host.
+        # Skip the minute that ssh takes to give up on a host that does not respond.
         self.on_host(FIRST, "pkill -x ssh")
         self.set_up_host(host)
 
 
 def described(say, kubernetes=""):
-    """The cluster before its hosts are booted. kubernetes is an older version to start with."""
+    """Return the cluster object without booting its hosts. `kubernetes` is an older version to start with."""
     supplied = _supplied.read()
     available = [variable for variable, name in NEEDS.items() if supplied.has(name)]
     # Each Kubernetes version has its own directory of files, which only a mirror's URL can select.
@@ -239,7 +239,7 @@ def described(say, kubernetes=""):
 
 @contextmanager
 def running(say):
-    """A newly deployed cluster."""
+    """Deploy a new default cluster, and shut it down after the block."""
     cluster = described(say)
     try:
         cluster.create()

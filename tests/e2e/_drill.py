@@ -15,7 +15,7 @@ _ROUNDS = 6
 
 
 def carry_out(cluster, line):
-    """Run a printed command, with each confirmation that it asks for, and apply a plan. Returns the last run."""
+    """Run a printed command, add the confirmations that it asks for, and apply its plan. Return the last run."""
     ran = cluster.paste(line)
     asked = re.search(r"add: (-e k8n_(?:confirm|reset|restore_cluster)=[\w.,]+)", ran.output)
     if ran.code and asked and asked[1] not in line:
@@ -25,13 +25,13 @@ def carry_out(cluster, line):
 
 
 def steps(cluster, *options):
-    """The kind and the hosts of each step of a new plan."""
+    """Run plan and return each step as a tuple of its kind and its hosts."""
     well(cluster.run(*PLAN, *options))
     return [(step["what"], *step["hosts"]) for step in cluster.state_file("plan.json")["steps"]]
 
 
 def refusals(cluster, *options):
-    """The reasons for which a plan has no steps."""
+    """Run plan, assert that it is refused, and return the reasons."""
     (cluster.directory / ".k8n/plan-result.json").unlink(missing_ok=True)
     ran = cluster.run(*PLAN, *options)
     assert ran.code == 2, ran.output[-5000:]
@@ -48,13 +48,13 @@ def change(cluster, **variables):
 
 
 def resume_command(output):
-    """The one on the last screen, or None."""
+    """Return the resume command from the last screen of the output, or None."""
     last = printed("\n".join(output.splitlines()[-23:]))
     return next((each.line for each in last if each.purpose == "To resume it"), None)
 
 
 def accept_host_keys(cluster, ran):
-    """Paste the fix for changed SSH host keys. Returns whether the run has printed one."""
+    """Run the fix for changed SSH host keys, if `ran` printed one. Return True if it did."""
     lines = [each.line for each in printed(ran.output) if each.purpose == "In a cluster directory"]
     if lines:
         well(cluster.paste("; ".join(lines)))
@@ -62,13 +62,13 @@ def accept_host_keys(cluster, ran):
 
 
 def wait_for_pods(cluster, ran):
-    """Paste the fix for pods that are starting. Returns its run, or None if the run has printed none."""
+    """Run the command that waits for starting pods, if `ran` printed one. Return that run, or None."""
     line = next((each.line for each in printed(ran.output) if each.purpose == "To wait for it"), "")
     return cluster.paste(line) if line else None
 
 
 def follow_advice(cluster, *options):
-    """Do what verify says until it passes. Returns the playbook and the last run of each action."""
+    """Follow verify's advice until it passes. Return the playbook name and the last run of each action."""
     done = []
     for _round in range(_ROUNDS):
         ran = cluster.run(*VERIFY, *options)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Five manual changes, which a model chose without knowing the design: four files and the Corefile."""
+"""Five manual edits (four files and the Corefile), chosen by a model that did not know the design."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import re
 from _kubernetes import KUBECTL, kubectl, settles
 
 _MANIFESTS = "/etc/kubernetes/manifests"
-# By path: a sed script, and the text that it writes.
+# For each path: a sed script, and the text that it writes.
 _FILES = {
     "/etc/kubernetes/kubelet-config.yaml": ("s/^maxPods: .*/{}/", "maxPods: 150"),
     f"{_MANIFESTS}/kube-apiserver.yaml": (
@@ -29,7 +29,7 @@ _COREFILE, _RECORD = "-n kube-system get configmap coredns", "192.0.2.10 git.cor
 
 
 def make(cluster, host, files):
-    """On a control plane host."""
+    """Make the edits on a control plane host, and wait until its static pods use them."""
     hosts = rf"s/^\( *\)prometheus :9153$/&\n\1hosts {{\n\1  {_RECORD}\n\1  fallthrough\n\1}}/"
     kubectl(cluster, f"{_COREFILE} -o yaml | sed '{hosts}' | {KUBECTL} replace -f -")
     for path, (script, line) in files.items():
@@ -41,7 +41,7 @@ def make(cluster, host, files):
 
 
 def variables(output):
-    """The YAML that adopt has printed, for the host and for all hosts."""
+    """Return the two YAML blocks that adopt printed: the variables for the host, and those for all hosts."""
     found = re.findall(r"merge this into .+?:\n(.+?\n)\n", output, re.DOTALL)
     assert len(found) == 2, output[-5000:]
     return found

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Faults of a deployed cluster: each a script in faults/ that makes it, and what verify must say of it.
+"""Inject faults into a deployed cluster. Each script in faults/ defines a fault and the expected finding.
 
-A script runs on a host, as root, with one of its parts and the name of the worker that it is about: `inject` makes the
-fault, `on_worker` adds to it there, `cure` does what a cure says that is no command, and `heal` undoes what is left of
-it, whatever state that is in.
+A script runs as root on a host, with two arguments: an action and the name of the affected worker. `inject` causes the
+fault, and `on_worker` continues the injection on the worker. `cure` applies a fix that is not a command. `heal` removes
+whatever is left of the fault, from any state.
 """
 
 from __future__ import annotations
@@ -31,29 +31,30 @@ HERE = Path(__file__).resolve().parent / "faults"
 CLUSTER = "(cluster)"
 VERIFY = (
     "ansible-playbook", "k8n.cluster.verify", "-b", "-v", "-e", "k8n_report_dir=reports",
-    # Some faults are made by another setting on the host, and what that does is to be found.
+    # Some faults change a setting on the host. verify must report the effect, not the drift.
     "-e", '{"k8n_checks": {"host_changed": "off", "snapshot_missing": "off", "snapshot_cannot_rebuild": "off"}}',
 )  # fmt: skip
-# A folder for what each host said, from which the data of the unit tests is made (test_verify_recorded.py).
+# A directory in which to save each host's probe result, as input for test_verify_recorded.py.
 KEEP = os.environ.get("K8N_KEEP_PROBES")
 _PROBED = re.compile(r"^ok: \[(.+?)\] => (\{.*\})$", re.MULTILINE)
-# Seconds within which a cluster is well again after its cure: kubelets and controllers look every few seconds, and
-# what was killed comes back with a pause that grows.
+# Seconds for the cluster to become healthy after a fix. Kubelets and controllers sync every few seconds, and killed
+# containers restart with a growing back-off.
 WELL_WITHIN = 240
 FOUND_WITHIN = 60
-# What a fault is undone with, such as the API server, may itself be on its way back.
+# Undoing a fault may need a component, such as the API server, that is still recovering.
 UNDONE_WITHIN = 90
-# For so many seconds verify itself waits for what comes back, which takes less time than another verify.
+# Seconds that verify itself waits for recovering components, which is faster than running verify again.
 SETTLES_WITHIN = 30
-# A cure may uncover what it says verify will find next, such as a node with another range than its pods.
+# The maximum number of fix rounds. One fix may uncover the next problem, such as a node whose pods are outside its
+# CIDR.
 CURES = 3
-# Where a script goes on with what it shares with another fault.
+# A `# then: FILE` line in a script includes that shared file.
 _THEN = re.compile(r"^# then: (\S+)\n", re.MULTILINE)
 _HEADER = re.compile(r"^# (\w+): (.+)$", re.MULTILINE)
 
 
 class Problem(NamedTuple):
-    """One that verify has found; place is a host or (cluster)."""
+    """A finding of verify. `place` is a host or "(cluster)"."""
 
     place: str
     check: str
@@ -64,8 +65,11 @@ class Problem(NamedTuple):
 
 @dataclass(frozen=True)
 class Fault:
-    """One of them. finds is the check that must find it, at the place: control_plane, worker, cluster, or anywhere,
-    where that is on one or more of the hosts. worker is the number of the one that it is about."""
+    """A fault script, whose header comments define `on`, `finds` and `at`.
+
+    `finds` is the check that must report the fault. `at` is where: control_plane, worker, cluster, or anywhere (on one
+    or more hosts). `worker` is the index of the affected worker.
+    """
 
     name: str
     worker: int = 0
@@ -103,11 +107,11 @@ def names() -> list[str]:
 
 
 class Broken:
-    """A cluster in which faults are made, found and cured."""
+    """A cluster in which faults are injected, found and fixed."""
 
     def __init__(self, cluster: Cluster, control_plane: str, *workers: str) -> None:
         self.cluster, self.control_plane, self.workers = cluster, control_plane, workers
-        # Whether verify has found nothing since the last fault was made, and how long to wait until it does.
+        # Whether verify has passed since the last injection, and how many seconds to wait for it to pass.
         self._whole, self._within = False, WELL_WITHIN
 
     def _host(self, fault: Fault, role: str) -> str:
@@ -132,14 +136,14 @@ class Broken:
         self._at_once(faults, "inject", "on_worker")
 
     def _root(self, host: str, script: str, *arguments: str) -> str:
-        """Run a shell text as root and return what it printed."""
+        """Run a shell script as root on a host and return its output."""
         words = " ".join(f"'{each}'" for each in arguments)
         return self.cluster.said(
             host, f"sudo bash -s {words} << 'END_OF_SCRIPT'\n{script}\nEND_OF_SCRIPT"
         )
 
     def verify(self, name: str = "", wait: int = 0) -> list[Problem]:
-        """The problems that verify finds now; name is what of, where that is to be kept."""
+        """Run verify and return its findings. If K8N_KEEP_PROBES is set, save the probe results under `name`."""
         report = self.cluster.directory / "reports" / "verify.json"
         report.unlink(missing_ok=True)
         ran = self.cluster.run(*VERIFY, "-e", f"k8n_verify_wait_seconds={wait}")
@@ -156,18 +160,18 @@ class Broken:
         return found
 
     def is_whole(self, name: str = "") -> None:
-        """Wait until verify finds nothing, unless it has just done so: what a fault leaves must not count again."""
+        """Wait until verify passes, unless it just has, so that one fault's leftovers do not affect the next test."""
         deadline = time.monotonic() + self._within
         while not self._whole:
             found = self.verify(name, SETTLES_WITHIN)
             self._whole = not found
             if found and time.monotonic() > deadline:
-                # The next test need not wait as long for the same.
+                # Let the following tests fail at once instead of waiting for the same problem.
                 self._within = 0
                 raise AssertionError(found)
 
     def are_found(self, faults: Sequence[Fault]) -> list[Problem]:
-        """Verify finds each by exactly its check at exactly its place, and nothing else, as soon as all have traces."""
+        """Run verify until it reports every fault with the expected check and place, and nothing else."""
         name = "+".join(fault.name for fault in faults)
         deadline = time.monotonic() + FOUND_WITHIN
         while not self._are_all(faults, found := self.verify(name)):
@@ -193,13 +197,13 @@ class Broken:
         return is_there and problem.check == fault.finds
 
     def cure(self, faults: Sequence[Fault], found: Sequence[Problem]) -> None:
-        """Follow every cure to the letter, until the cluster is well."""
+        """Apply every reported fix literally, until the cluster is healthy."""
         own = [fault for fault in faults if fault.has("cure")]
         self._at_once(own, "cure")
         told = [each for each in found if not any(self._is_of(each, fault) for fault in own)]
         cured: set[tuple[str, str]] = set()
         for _time in range(CURES):
-            # What cures two of them is done once.
+            # Run a fix only once, even if several findings share it.
             for place, fix in dict.fromkeys((each.place, each.fix) for each in told):
                 self._follow(place, fix)
             cured |= {(each.place, each.check) for each in found}
@@ -211,10 +215,10 @@ class Broken:
         raise AssertionError(f"the cures do not help: {found}")
 
     def heal(self, faults: Sequence[Fault]) -> None:
-        """Undo them where their test has not cured them, and remove what the cures leave."""
+        """Undo the faults that the test has not fixed, and remove what the fixes left behind."""
         with ThreadPoolExecutor() as pool:
             undone = [pool.submit(self._undo, fault) for fault in faults]
-        # All of them have ended, also where one has failed.
+        # Raise errors only now, after every undo has finished.
         for each in undone:
             each.result()
         if not self._whole and not all(fault.has("heal") for fault in faults):
@@ -247,11 +251,11 @@ class Broken:
                 for line in lines:
                     well(self.cluster.run(*shlex.split(line)))
             else:
-                # Pasted into one shell.
+                # Run the lines in one shell, as if pasted.
                 self._root(hosts.get(host, host), _with_path("\n".join(lines)))
 
     def _settled(self, cured: Collection[tuple[str, str]]) -> list[Problem]:
-        """What verify finds once it finds nothing, or something new to cure, or has found something for too long."""
+        """Run verify until it passes, reports a new problem with a fix, or times out. Return its findings."""
         deadline = time.monotonic() + WELL_WITHIN
         while True:
             found = self.verify(wait=SETTLES_WITHIN)
@@ -261,17 +265,17 @@ class Broken:
 
 
 def _is_next(problem: Problem, cured: Collection[tuple[str, str]]) -> bool:
-    """Whether it has a cure that is a command, and is no more what was cured before."""
+    """Return True if the problem has not been fixed before and its fix is a command."""
     return (problem.place, problem.check) not in cured and bool(commands(problem.fix))
 
 
 def _with_path(command: str) -> str:
-    """As a root's login shell has it."""
+    """Add /usr/local/bin to PATH, as in root's login shell."""
     return f"export PATH=$PATH:/usr/local/bin; {command}"
 
 
 def probes(output: str) -> dict[str, Any]:
-    """What cluster_probe returned of each host, in what `ansible-playbook -v` printed."""
+    """Extract each host's cluster_probe result from the output of `ansible-playbook -v`."""
     asked = output.partition("TASK [Collect the cluster state from the host]")[2].partition(
         "\nTASK ["
     )[0]
@@ -279,7 +283,7 @@ def probes(output: str) -> dict[str, Any]:
 
 
 def problems(report: Mapping[str, Any]) -> list[Problem]:
-    """Those in a verify.json."""
+    """Return the findings in a verify.json report."""
     return [
         Problem(place["name"], check, each["severity"], each["message"], each["fix"])
         for place in _places(report)

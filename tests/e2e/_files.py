@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The files that a closed place serves to Kubespray: what was built, packed as its releases are."""
+"""The files that the mirror serves to Kubespray: locally built binaries, packaged like the official releases."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from pathlib import Path
 from _programs import BuildError, Built
 from _wanted import File, Wanted
 
-# What a shell completes is no work; for everything else it says what it is, and fails.
+# A placeholder binary that supports only `completion`. Any other call prints an explanation and fails.
 PLACEHOLDER = """\
 #!/bin/sh
 # PLACEHOLDER for {name}: it cannot be built here, one of its modules is not served.
@@ -31,10 +31,10 @@ exit 1
 
 @dataclass(frozen=True)
 class Packing:
-    """How a download is made of programs.
+    """How to package built binaries as one download.
 
-    built: their folder in programs/, None for a placeholder. checksum, version: Kubespray's variables. only: one of
-    the programs, else all. tar: whether they are packed, and inside: below which folder of the archive.
+    `built` is their directory in programs/, or None for a placeholder. `checksum` and `version` name Kubespray
+    variables. `only` selects a single binary. `tar` is true for an archive, and `inside` is the directory within it.
     """
 
     built: str | None
@@ -84,10 +84,10 @@ def link(files, supplied, base, root):
 
 
 def pack(wanted: Wanted, built: Mapping[str, Built], base: str, root: Path) -> dict[str, str]:
-    """Write every file that is not there yet, and return Kubespray's variables that differ from its own.
+    """Write the files that are missing, and return the Kubespray variables to override for them.
 
-    base: the URL below which they are served; root: the folder that is served there. Raises BuildError where
-    Kubespray needs a file that nothing here makes.
+    `root` is the directory that is served at the URL `base`. Raises BuildError if Kubespray needs a file that cannot be
+    built here.
     """
     unknown = sorted(file.name for file in wanted.files if file.name not in PACKINGS)
     if unknown:

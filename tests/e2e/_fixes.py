@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the text of a cure says to run, and where."""
+"""Parse the text of a fix into commands and the hosts to run them on."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _SECTION = re.compile(
 
 
 class Printed(NamedTuple):
-    """A command and its heading, as a user reads them."""
+    """A printed command, with the host, user and purpose from its heading."""
 
     line: str
     where: str
@@ -24,7 +24,7 @@ class Printed(NamedTuple):
 
 
 def printed(text: str) -> list[Printed]:
-    """Every command in a printed fix, report or plan. The summary of a run only repeats one."""
+    """Return every command in a printed fix, report or plan, except for the repetition in the run summary."""
     return [
         Printed(line.strip(), where, user, purpose)
         for _indent, purpose, where, user, lines in _SECTION.findall(
@@ -35,7 +35,10 @@ def printed(text: str) -> list[Printed]:
 
 
 def written(fix: str) -> tuple[str, ...] | None:
-    """Host and command, the command on this host into which its output is pasted, and the command that follows."""
+    """Parse a fix that saves one command's output on another host, or return None for any other fix.
+
+    The result is the first command's host, that command, the command that saves its output, and the final command.
+    """
     if "To save that output" not in fix:
         return None
     make, save, then = printed(fix)
@@ -43,7 +46,7 @@ def written(fix: str) -> tuple[str, ...] | None:
 
 
 def commands(fix: str) -> list[tuple[str, str]]:
-    """Host and command of what can be run without a decision; nothing if the fix starts with a diagnosis."""
+    """Return (host, command) for each step that needs no decision, or [] if the fix starts with a diagnosis."""
     found = printed(fix)
     if not found or found[0].purpose not in ("", "Otherwise"):
         return []

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The images of a closed place, made of what was built and of Debian's packages, in a real registry."""
+"""Build the mirror's images from locally built binaries and Debian packages, and push them to a real registry."""
 
 from __future__ import annotations
 
@@ -27,9 +27,9 @@ NGINX = ("nginx", "-g", "load_module /usr/lib/nginx/modules/ngx_stream_module.so
 
 @dataclass(frozen=True)
 class Content:
-    """One image: a program of a folder of programs/ at its place, and what is started.
+    """The content of an image: the binary `program` from programs/`built`, its path, and the entrypoint.
 
-    built is None where the program is in the base, or ours. bare images have no base.
+    `built` is None if the binary is in the base image or is our own. A `bare` image has no base image.
     """
 
     built: str | None = None
@@ -43,7 +43,7 @@ def _kubernetes(name: str) -> Content:
     return Content("kubernetes", name, f"/usr/local/bin/{name}")
 
 
-# By the last part of the repository's name, whatever registry and path come before it.
+# Keyed by the last component of the repository name.
 CONTENTS = {
     **{
         name: _kubernetes(name)
@@ -66,7 +66,7 @@ CONTENTS = {
         for name in ("kube-router", "metrics-server")
     },
     "registry": Content("registry", "registry", "/bin/registry", ("/bin/registry",), bare=True),
-    # What the tests' own pods run.
+    # The image for the tests' own pods.
     "e2e-tools": Content(),
 }
 
@@ -79,11 +79,11 @@ def push(
     say: Say,
     supplied: Mapping[tuple[str, str], tuple[Path, str]],
 ) -> None:
-    """Make the images that the registry does not have yet, and push them.
+    """Build and push the images that the registry does not have yet.
 
-    images: repository and tag, the repository beginning with a registry's name, which becomes `registry`, HOST:PORT
-    of one that is running. done: the file that remembers what is in it. Raises BuildError where Kubespray needs an
-    image that is neither supplied nor made here.
+    `images` holds (repository, tag) pairs. The registry part of each repository is replaced by `registry`, the
+    HOST:PORT of a running registry. The file `done` records what has been pushed. Raises BuildError if Kubespray needs
+    an image that is neither supplied nor built here.
     """
     wanted = sorted({(repository.split("/", 1)[1], tag) for repository, tag in images})
     ours = [image for image in wanted if image not in supplied]
@@ -114,7 +114,7 @@ def push(
         else:
             _make(*image, base, built, registry)
 
-    # The first alone: it brings the base's layer there, which all others then find.
+    # Push the first image alone, so that the others can reuse its base layer.
     one(todo[0])
     with ThreadPoolExecutor(max_workers=2) as pool:
         list(pool.map(one, todo[1:]))
@@ -134,7 +134,7 @@ def _content(name: str) -> Content:
 
 
 def _key(name: str, tag: str, built: Mapping[str, Built]) -> str:
-    """What an image is made of."""
+    """Return a hash of the image's inputs."""
     content = _content(name)
     programs = built[content.built].programs if content.built and content.program else {}
     parts = [repr(content), tag, str(programs.get(content.program or "", ""))]
@@ -143,7 +143,7 @@ def _key(name: str, tag: str, built: Mapping[str, Built]) -> str:
 
 
 def _base(say: Say) -> str:
-    """The image on which most others stand: a small Debian with what their programs call."""
+    """Return the base image, building it if needed: a minimal Debian with the tools that the binaries call."""
     text = (HERE / "packages.txt").read_text(encoding="utf-8")
     words = [
         word for line in text.splitlines() if not line.startswith("#") for word in line.split()
@@ -157,7 +157,7 @@ def _base(say: Say) -> str:
         subprocess.run(
             [
                 "mmdebstrap", "-q", "--variant=minbase", f"--include={','.join(words)}",
-                # Kubespray's manifests and the tests need programs, no documentation and no lists of packages.
+                # Leave out documentation and locales, which neither Kubespray's manifests nor the tests need.
                 "--dpkgopt=path-exclude=/usr/share/doc/*", "--dpkgopt=path-exclude=/usr/share/man/*",
                 "--dpkgopt=path-exclude=/usr/share/locale/*", RELEASE, str(tar),
                 *map(str, _lab.sources(RELEASE, Path(scratch))),

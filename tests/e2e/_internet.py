@@ -33,7 +33,7 @@ _OBJECT = re.compile(r"/v2/([\w/-]+)/(manifests|blobs)/(\w[\w.:-]*)")
 
 
 def authority(folder):
-    """The lab's CA certificate. It is kept, because the hosts in checkpoints trust it."""
+    """Return the path of the lab's CA certificate. It is created only once, because checkpointed hosts trust it."""
     if not (folder / "server.pem").exists():
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         names = ",".join(f"DNS:{name}" for name in NAMES)
@@ -54,7 +54,7 @@ def authority(folder):
 
 @contextmanager
 def serve(address, files, storage, keys):
-    """files has a directory for each server name; storage is that of the lab's registry."""
+    """Serve over HTTPS. `files` has one directory per server name; `storage` is the lab registry's storage."""
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(authority(keys).with_name("server.pem"), keys / "server.key")
     with _Server((address, 443), partial(_Handler, directory=str(files))) as server:
@@ -83,7 +83,7 @@ class _Server(ThreadingHTTPServer):
         return (self.storage / "blobs/sha256" / name[:2] / name / "data").read_bytes()
 
     def index(self, repository, tag):
-        """Both platforms have the same image."""
+        """Return a multi-platform index for the tag, in which arm64 and amd64 point to the same image."""
         link = self.storage / "repositories" / repository / "_manifests/tags" / tag / "current/link"
         content = self.blob(link.read_text())
         if "manifests" not in json.loads(content):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A run that is interrupted again and again, each time further on, and each time gone on with as its end says."""
+"""Interrupt a deployment repeatedly, each time at a later point, and resume it with the printed command."""
 
 from __future__ import annotations
 
@@ -19,9 +19,10 @@ from _kubernetes import assert_ready
 
 @dataclass(frozen=True)
 class Place:
-    """Where a run is interrupted: once this stands in a result, by SIGKILL, or by cutting the power of a host.
+    """An interruption point: the first task result that contains the text `what`.
 
-    later: so many seconds after that, within the next task, or within one that a first host has skipped.
+    The run is killed with SIGKILL, unless `power` names a host whose power is cut instead. `later` delays the kill by
+    that many seconds, so that it hits the next task, or a task that the first host has skipped.
     """
 
     name: str
@@ -31,7 +32,7 @@ class Place:
 
 
 def interrupt(cluster: LabCluster, place: Place, command: list[str]) -> list[str]:
-    """Run the command, interrupt it there, and return the command with which its user goes on."""
+    """Run the command, interrupt it at `place`, and return the command that resumes it."""
     if not place.power:
 
         def stop(process: subprocess.Popen[bytes]) -> None:
@@ -40,25 +41,25 @@ def interrupt(cluster: LabCluster, place: Place, command: list[str]) -> list[str
 
         ran = cluster.run(*command, watch=Watch(re.escape(place.what), stop))
         assert ran.code == -9, ran.output[-5000:]
-        # Up to there it went well: what the interruption before has left stopped nothing.
+        # Nothing failed before the kill, so the previous interruption did no harm.
         assert {result.state for result in ran.results} <= {"passes", "not_run"}, failures(ran)
-        # A killed run says nothing.
+        # A killed run prints no resume command.
         return command
     host = place.power
     ran = cluster.run(*command, watch=Watch(re.escape(place.what), lambda _run: cluster.off(host)))
     cluster.lab("on", host)
     assert ran.code not in (0, -9), ran.output[-5000:]
-    # A lost connection is a failure of the task where an action plugin of Ansible's own catches it.
+    # A lost connection shows up as a task failure if one of Ansible's action plugins catches it.
     wrong = {result.host for result in ran.results if result.state in ("unreachable", "fails")}
-    # After a host that became unreachable Ansible goes on with later plays; verify is the last, and says on the control
-    # node that Kubespray did not finish.
+    # Ansible continues with later plays after a host becomes unreachable. verify runs last, and fails on localhost to
+    # report that Kubespray did not finish.
     assert wrong - {"localhost"} == {host}, failures(ran)
     assert re.search(rf"\nWHERE IT FAILED\n(  .+\n)*  {host} +(unreachable|failed) at ", ran.output)
     return command_to_go_on(ran.output)
 
 
 def assert_ends_ready(cluster: LabCluster, command: list[str]) -> None:
-    """The command ends with Ready nodes and nothing that verify has against them."""
+    """Run the command, and assert that all nodes are Ready and verify has no findings."""
     ran = cluster.run(*command)
     assert ran.code == 0, failures(ran)
     ran = _with_configuration_loaded(cluster, ran)
@@ -70,7 +71,7 @@ def assert_ends_ready(cluster: LabCluster, command: list[str]) -> None:
 
 
 def _with_configuration_loaded(cluster, ran):
-    """A kill can fall between Kubespray's edit of kube-proxy's ConfigMap and its restart of the pods."""
+    """Apply verify's fix if a kill came between Kubespray's edit of kube-proxy's ConfigMap and the pod restart."""
     _before, found, advice = ran.output.partition("kube-proxy (ConfigMap kube-proxy)")
     if not found:
         return ran
@@ -82,7 +83,7 @@ def _with_configuration_loaded(cluster, ran):
 
 
 def failures(ran: Ran) -> str:
-    """What failed, for a person who reads why a test did."""
+    """Summarize the failed tasks for an assertion message."""
     found = [f"{each.host}: {each.task}" for each in ran.results if each.state == "fails"]
     return "\n".join([*found, ran.output[-5000:]])
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What must hold after every stage of a life cycle."""
+"""The invariants that must hold after every stage of a life cycle."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from _faults import problems
 from _kubernetes import apply, items, kubectl
 
 _KEYS = "/etc/ssl/etcd/ssl/ca*.pem /etc/kubernetes/ssl/{*ca.*,sa.*,secrets_encryption.yaml}"
-# The product's announcement of each loss. It exists only as text.
+# Patterns of the warnings with which the product announces each kind of loss. They exist only as text output.
 _ANNOUNCED = {
     "volume": r"installs [^.]*{host}[^.]*\. Node objects are kept; local volumes are not restored"
     r"|Persistent volumes are not restored\. The control plane is rebuilt on [^.]*{host}",
@@ -31,7 +31,10 @@ _ANNOUNCED = {
 
 
 def remember(cluster, only=None):
-    """Record the application and the kubeconfig, or these parts again. The lab's state is in each checkpoint."""
+    """Save the application's state and the kubeconfig as the baseline, or update just the parts in `only`.
+
+    The baseline is stored in the lab's state directory, which every checkpoint includes.
+    """
     now = {
         **_application.state(cluster),
         "kubeconfig": (cluster.directory / "artifacts/admin.conf").read_text(),
@@ -49,7 +52,7 @@ def _baseline(cluster):
 
 
 def verify(cluster, *options):
-    """The run, and the ids of its findings."""
+    """Run verify, and return the run and the check ids of its findings."""
     report = cluster.directory / "reports/verify.json"
     report.unlink(missing_ok=True)
     ran = cluster.run(*VERIFY, "-e", "k8n_report_dir=reports", *options)
@@ -59,7 +62,7 @@ def verify(cluster, *options):
 
 @contextmanager
 def violations(cluster):
-    """Afterwards the dictionary has each broken invariant, with its evidence."""
+    """Yield a dictionary that, after the block, maps each violated invariant to its evidence."""
     found, power_losses = {}, cluster.power_losses
     cluster.outputs.clear()
     with repeated(partial(_application.outage, cluster)) as outages:
@@ -83,7 +86,7 @@ def violations(cluster):
 
 
 def _of_application(cluster):
-    # As a deployment pipeline does. It must not empty the Secret.
+    # Reapply the manifest, as a deployment pipeline would. This must not empty the Secret.
     apply(cluster, _application.manifest(cluster))
     before = _baseline(cluster)
     found = {
@@ -116,7 +119,7 @@ def _of_cluster(cluster):
 
 
 def _snapshot_lacks(cluster):
-    """By the archive itself, not by the product's check."""
+    """Return what the newest snapshot lacks. Reads the archive instead of trusting the product's own check."""
     with tarfile.open(max((cluster.directory / ".k8n/snapshots").glob("*.tar.gz"))) as tar:
         manifest = json.load(tar.extractfile("manifest.json"))
         recorded = json.load(tar.extractfile("cluster-directory/.k8n/deployed.json"))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What etcd has before a recovery, it has after it."""
+"""Check that a recovery loses no etcd keys."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from contextlib import contextmanager
 from _cluster import ETCDCTL, Cluster
 from _kubernetes import kubectl
 
-# What ends by itself, with its time to live.
+# Keys that expire on their own.
 _PASSING = ("/registry/events/", "/registry/masterleases/", "/registry/certificatesigningrequests/")
 
 
@@ -24,8 +24,8 @@ def _keys(cluster: Cluster, host: str, passing: tuple[str, ...]) -> set[str]:
 
 @contextmanager
 def all_keys_kept(cluster: Cluster, host: str, *passing: str) -> Iterator[None]:
-    """Each member has in the end every key that this one has now, but for those that begin with any of passing."""
-    # No earlier snapshot has it.
+    """Assert that after the block every member has all keys that `host` has now, except under `passing`."""
+    # Write a key that no earlier snapshot contains.
     name = f"written-{uuid.uuid4()}"
     kubectl(cluster, f"create configmap {name}", host)
     before = _keys(cluster, host, passing)

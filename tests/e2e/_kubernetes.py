@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a cluster that was made says of itself through its API, and whether its pods reach each other."""
+"""Query a deployed cluster through its API, and test that its pods can reach each other."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from typing import Any
 from _cluster import DEPLOY, NO_DOWNLOADS, Cluster, LabCluster, well
 
 KUBECTL = "sudo /usr/local/bin/kubectl --kubeconfig /etc/kubernetes/admin.conf"
-SETTLES_WITHIN = 600  # seconds, for what Kubernetes does in its own time
-# A web server in ten lines, which says which node it is on.
+SETTLES_WITHIN = 600  # seconds to wait for Kubernetes to converge
+# The haproxy configuration of a web server that responds with the name of its node.
 WEB = """\
 defaults
   mode http
@@ -33,12 +33,12 @@ SERVICE = "http://web.default.svc.cluster.local/"
 
 
 def kubectl(cluster: Cluster, arguments: str, host: str = "") -> str:
-    """What kubectl says on a control plane host, the first one unless another is named."""
+    """Run kubectl on `host`, by default the first control plane host, and return its output."""
     return cluster.said(host or cluster.groups()["kube_control_plane"][0], f"{KUBECTL} {arguments}")
 
 
 def items(cluster: Cluster, arguments: str, host: str = "") -> list[dict[str, Any]]:
-    """What kubectl get finds."""
+    """Return the objects that `kubectl get` lists."""
     found: list[dict[str, Any]] = json.loads(kubectl(cluster, f"get {arguments} -o json", host))[
         "items"
     ]
@@ -51,13 +51,13 @@ def ready(cluster: Cluster, host: str = "") -> set[str]:
 
 
 def is_ready(thing: dict[str, Any]) -> bool:
-    """Whether a node or a pod says so; a pod that has done its work is also one."""
+    """Return True if a node or pod is Ready, or if the pod has completed."""
     conditions = {each["type"]: each["status"] for each in thing["status"].get("conditions", [])}
     return conditions.get("Ready") == "True" or thing["status"].get("phase") == "Succeeded"
 
 
 def settles(what: Callable[[], bool], seconds: float = SETTLES_WITHIN) -> bool:
-    """Whether it becomes true in time; of a host that does not answer yet nothing is."""
+    """Return True if `what()` becomes true in time. Failed assertions and command timeouts count as false."""
     until = time.monotonic() + seconds
     while time.monotonic() < until:
         with contextlib.suppress(AssertionError, subprocess.TimeoutExpired):
@@ -68,7 +68,7 @@ def settles(what: Callable[[], bool], seconds: float = SETTLES_WITHIN) -> bool:
 
 
 def assert_ready(cluster: Cluster) -> None:
-    """All nodes and everything in kube-system are Ready."""
+    """Assert that all nodes and all pods in kube-system become Ready."""
     assert settles(lambda: ready(cluster) == set(cluster.hosts)), kubectl(cluster, "get nodes")
     assert settles(lambda: all(map(is_ready, items(cluster, "pods -n kube-system")))), kubectl(
         cluster, "get pods -n kube-system -o wide"
@@ -82,7 +82,10 @@ def wait_for_restart(cluster, hosts, since):
 
 
 def has_restarted(cluster, hosts, since):
-    """The API shows the pods as they were before a power loss, until their kubelet reports new containers."""
+    """Return True once the pods on `hosts` have restarted after `since` and the leader leases are renewed.
+
+    After a power loss, the API shows the old pod status until the kubelet reports new containers.
+    """
     booted = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since))
 
     def is_back(pod):
@@ -103,7 +106,7 @@ def has_restarted(cluster, hosts, since):
 
 
 def whole(cluster: LabCluster) -> LabCluster:
-    """The same, deployed: by the file before, whose own pods go, or else now. What follows is not about downloads."""
+    """Return the cluster deployed: deploy it now, or delete the previous test file's pods. Disables image downloads."""
     cluster.sets("vars", NO_DOWNLOADS)
     if cluster.is_deployed:
         kubectl(cluster, "delete daemonset,service web --ignore-not-found --cascade=foreground")
@@ -113,7 +116,7 @@ def whole(cluster: LabCluster) -> LabCluster:
 
 
 def web(image: str) -> list[dict[str, Any]]:
-    """The web server on every node, and its Service."""
+    """Return a DaemonSet that runs the web server on every node, and its Service."""
     labels = {"app": "web"}
     node = {"name": "NODE", "valueFrom": {"fieldRef": {"fieldPath": "spec.nodeName"}}}
     container = {
@@ -145,21 +148,21 @@ def web(image: str) -> list[dict[str, Any]]:
 
 
 def apply(cluster: Cluster, objects: list[dict[str, Any]]) -> None:
-    """Give these to the API."""
+    """Apply these objects with kubectl."""
     text = json.dumps({"apiVersion": "v1", "kind": "List", "items": objects})
     first = cluster.groups()["kube_control_plane"][0]
     cluster.said(first, f"printf %s {shlex.quote(text)} | {KUBECTL} apply --filename -")
 
 
 def assert_rolled_out(cluster: Cluster, workload: str) -> None:
-    """All of its pods are there in time."""
-    # No command on a host may take more than two minutes.
+    """Assert that the workload's rollout finishes in time."""
+    # Wait in short intervals, because a command on a host times out after two minutes.
     status = f"rollout status {workload} --timeout 60s"
     assert settles(lambda: bool(kubectl(cluster, status))), kubectl(cluster, "get pods -o wide")
 
 
 def assert_web(cluster: LabCluster) -> None:
-    """Every pod reaches every pod, on every node, by its address and by the Service's name."""
+    """Assert that every pod reaches the pods on all nodes, by IP address and through the Service name."""
     apply(cluster, web(cluster.image))
     assert_rolled_out(cluster, "daemonset/web")
     pods = items(cluster, "pods --selector app=web")
@@ -169,13 +172,13 @@ def assert_web(cluster: LabCluster) -> None:
         from_pod = f"{pod['metadata']['name']} on {pod['spec']['nodeName']}"
         by_address = _ask(cluster, pod, [f"http://{address}:8080/" for address in node_of])
         assert by_address == list(node_of.values()), from_pod
-        # By its name, so that the cluster's DNS is asked, too; often enough for each to have its turn.
+        # Using the name also tests the cluster DNS. Send enough requests to reach every pod.
         by_name = _ask(cluster, pod, [SERVICE] * 20 * len(pods))
         assert set(by_name) == set(node_of.values()), from_pod
 
 
 def _ask(cluster: Cluster, pod: dict[str, Any], urls: Collection[str]) -> list[str]:
-    # Each on a connection of its own, or all would go where the first one went.
+    # Use a new connection for each request; otherwise all would reach the same pod.
     one = "-m 10 -H Connection:close"
     asked = " ".join(f"{one} {url} --next" for url in urls).removesuffix(" --next")
     command = f"curl -sS {asked}"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The lab's podman, which knows what this machine needs to run it, and where Debian's packages are."""
+"""Re-exports from tests/lab: the podman wrapper configured for this machine, and the Debian package sources."""
 
 from __future__ import annotations
 

@@ -22,9 +22,9 @@ from _kubernetes import wait_for_restart
 
 
 class Stage(NamedTuple):
-    """run takes the cluster. It may depend only on the earlier stages that end with a checkpoint.
+    """A life cycle stage. `run` takes the cluster, and may depend only on earlier stages with a checkpoint.
 
-    After a branch, as after a failure, the next stage starts from the last checkpoint.
+    After a `branch` stage, as after a failure, the next stage starts from the last checkpoint.
     """
 
     run: Callable
@@ -37,17 +37,17 @@ class Stage(NamedTuple):
 
 
 class Life:
-    """The first stage deploys the cluster."""
+    """Runs stages on a cluster, with checkpoints. The first stage deploys the cluster."""
 
     def __init__(self, cluster, stages, say):
         self.cluster, self._stages, self._say = cluster, stages, say
         self.servers = ExitStack()
         self._root = _place.cache() / "checkpoints" / cluster.name
-        # A rebuilt image keeps its name, but no older checkpoint fits it.
+        # A rebuilt image keeps its name but invalidates older checkpoints, so the key uses the image ID.
         image = _lab.podman("images", "-q", _lab.ensure_image("trixie"))
         inputs = [cluster.place.group_vars(cluster.gateway), image]
         self._key = hashlib.sha256(repr(inputs).encode()).hexdigest()[:12]
-        # The stage after which the running cluster is; None if that is not known.
+        # The last stage that the running cluster has completed, or None if its state is unknown.
         self._position = None
 
     def run(self, stage):
@@ -61,12 +61,12 @@ class Life:
         self._position = None if stage.branch else stage
 
     def leave(self):
-        """The cluster, for a change after which it is at no stage."""
+        """Return the cluster and mark its state as unknown, for a change that is not a stage."""
         self._position = None
         return self.cluster
 
     def checked(self, action):
-        """Run it between the invariants."""
+        """Run `action` on the cluster, and assert that it violates no invariant."""
         with _invariants.violations(self.leave()) as found:
             action(self.cluster)
         assert not found, "\n".join(f"{name}: {why}" for name, why in found.items())
@@ -111,7 +111,7 @@ class Life:
 
 @contextmanager
 def living(cluster, stages, say):
-    """With K8N_E2E_KEEP, the hosts stay up afterwards."""
+    """Yield a Life, and shut down its hosts afterwards unless K8N_E2E_KEEP is set."""
     life = Life(cluster, stages, say)
     try:
         with life.servers:

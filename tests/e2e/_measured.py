@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the runs of the end-to-end tests have measured, kept until it is written into .cache/e2e.md."""
+"""Store the measurements of the end-to-end runs, and render them as .cache/e2e.md."""
 
 from __future__ import annotations
 
@@ -24,13 +24,13 @@ _HEAD = """\
 | cluster | run | day | hosts | time | tasks | changes |
 |---|---|---|---|---|---|---|
 """
-# What the callback progress prints where there is no terminal: tasks done, their total, and the time.
+# The position that the progress callback prints without a terminal: tasks done, total tasks and elapsed time.
 _POSITION = re.compile(r"\d+/(?P<total>\d+)(?: \| |  )(?P<minutes>\d+):\d\d\b")
 _DONE = re.compile(r"^DONE in [\d:]+: (\d+) tasks", re.MULTILINE)
 
 
 def total_off(output: str) -> float:
-    """How far the total was from the true one at worst, from the second minute on, as a share of it."""
+    """Return the largest relative error of the displayed task total, ignoring the first minute."""
     done = _DONE.search(output)
     assert done, output[-5000:]
     totals = [
@@ -41,7 +41,7 @@ def total_off(output: str) -> float:
 
 
 def plays(ran: Ran) -> dict[str, int]:
-    """The seconds of each play; the start of a further run of Ansible counts for its first one."""
+    """Return the seconds spent in each play. The startup of a nested Ansible run counts for its first play."""
     found: dict[str, float] = {}
     for before, result in itertools.pairwise(ran.results):
         found[result.play] = found.get(result.play, 0.0) + result.at - before.at
@@ -49,7 +49,7 @@ def plays(ran: Ran) -> dict[str, int]:
 
 
 def keep(name: str, what: str, ran: Ran, hosts: int, versions: Mapping[str, str]) -> None:
-    """Note one run: `name` is its test, `what` the run within it."""
+    """Save the measurements of one run. `name` identifies the test, and `what` the run within it."""
     RESULTS.mkdir(parents=True, exist_ok=True)
     tasks = {(result.play, result.place, result.task) for result in ran.results}
     kept = {
@@ -68,12 +68,12 @@ def keep(name: str, what: str, ran: Ran, hosts: int, versions: Mapping[str, str]
 
 
 def kept() -> list[dict[str, Any]]:
-    """All that was noted, by name."""
+    """Return all saved measurements, sorted by file name."""
     return [json.loads(path.read_text(encoding="utf-8")) for path in sorted(RESULTS.glob("*.json"))]
 
 
 def page() -> None:
-    """Write .cache/e2e.md anew from what was noted here; of runs that were not made here it keeps what it has."""
+    """Update .cache/e2e.md from the saved measurements, keeping its entries for all other runs."""
     runs = kept()
     here = {_kind(run["name"], run["what"]) for run in runs}
     PAGE.parent.mkdir(parents=True, exist_ok=True)
@@ -109,7 +109,7 @@ def page() -> None:
 
 
 def _kind(name: str, what: str) -> tuple[str, str]:
-    """Which runs replace each other. The number of a deploy changes with the commands that its test gives before."""
+    """Return the key by which a run replaces an older one. It omits the run number, which changes with the test."""
     return name, re.sub(r"^run \d+$", "run", what)
 
 

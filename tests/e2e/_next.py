@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The first Kubespray for ansible-core 2.19, and a STAND-IN for it where the repository lacks its tag.
+"""The first Kubespray for ansible-core 2.19, and a STAND-IN for it if the repository lacks its tag.
 
-The stand-in is a throwaway copy of Kubespray's master of a month before, in which only the window of versions is
-changed. Its roles were still written for ansible-core 2.18, so its cluster directory has to make up for that, and
-its etcd can have only one member: 2.19 does not read its lists of the other members' certificates.
+The stand-in is a temporary copy of Kubespray's master from a month before the release, with only the supported Ansible
+versions changed. Its roles were written for ansible-core 2.18, so the cluster directory needs workarounds, and etcd can
+have only one member: 2.19 cannot parse its lists of the other members' certificates.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import _release
 import yaml
 
 RELEASE = "v2.32.0"
-# Of 2026-08-21; it calls itself 2.32.0.
+# A commit on master that already has the version 2.32.0.
 MASTER = "46dbdd3994b32640bcd806b0097f50e8fdf1d514"
 _WINDOW = (
     ("meta/runtime.yml", ">=2.18.0,<2.19.0", ">=2.19.0,<2.20.0"),
@@ -27,23 +27,24 @@ _WINDOW = (
     ("requirements.txt", "ansible==11.13.0", "ansible==12.3.0"),
 )  # fmt: skip
 _VARIABLES = {
-    # Its own default is a text that looks like a list, which 2.19 no longer makes into one.
+    # Kubespray's default is a string that looks like a list, which 2.19 does not convert.
     "ssl_ca_dirs": ["/usr/share/ca-certificates"],
-    # A template that gives nothing gives None in 2.19, which the tasks for resolv.conf take for a path.
+    # An empty template result is None in 2.19, which the resolv.conf tasks treat as a path.
     "resolvconf_mode": "none",
-    # In 2.19 its openssl.conf does not count on: each address is IP.1, and only the last one is kept.
+    # The counter in Kubespray's openssl.conf does not increment in 2.19: every address is IP.1, and only the last is
+    # kept.
     "etcd_cert_alt_ips": ["::1\nIP.2 = 127.0.0.1\nIP.3 = {{ hostvars[groups.etcd[0]].main_ip }}"],
 }
 _ALLOWED = "allow_broken_conditionals = true\n"
 
 
 def stands_in(release: str) -> bool:
-    """Whether the stand-in is taken for this release."""
+    """Return True if the stand-in replaces this release."""
     return release == RELEASE and not _release.has(RELEASE) and _release.has(MASTER)
 
 
 def stand_in(folder: Path) -> Path:
-    """Make it in this folder, and return its path."""
+    """Create the stand-in in `folder` and return its path."""
     copy = folder / "stand-in"
     copy.mkdir()
     archive = subprocess.run(
@@ -56,19 +57,19 @@ def stand_in(folder: Path) -> Path:
 
 
 def make_up_for_it(directory: Path) -> None:
-    """Let a cluster directory that init has made run the stand-in."""
+    """Add the workarounds that the stand-in needs to a cluster directory."""
     allow_conditionals(directory / "ansible.cfg")
     path = directory / "group_vars" / "k8s_cluster" / "z-stand-in.yml"
     path.write_text(yaml.safe_dump(_VARIABLES), encoding="utf-8")
 
 
 def allow_conditionals(config: Path) -> None:
-    """Let an ansible.cfg take conditions that are no booleans."""
+    """Allow non-boolean conditionals in an ansible.cfg."""
     replace(config, "[defaults]\n", f"[defaults]\n{_ALLOWED}")
 
 
 def replace(path: Path, old: str, new: str) -> None:
-    """Change a text of a file, which must have it."""
+    """Replace `old` with `new` in a file, which must contain `old`."""
     text = path.read_text(encoding="utf-8")
     assert old in text, f"{path} does not have {old!r}"
     path.write_text(text.replace(old, new), encoding="utf-8")

@@ -27,7 +27,7 @@ def source_digest(root):
 
 
 class Record:
-    """The file has the source digest of each test's last pass."""
+    """Tracks passed tests in a JSON file that maps each test to the source digest of its last pass."""
 
     def __init__(self, path, source, resume):
         self._path, self._source, self._resume = path, source, resume
@@ -39,7 +39,10 @@ class Record:
 
     @pytest.hookimpl(trylast=True)
     def pytest_collection_modifyitems(self, config, items):
-        """A stage starts from a checkpoint. The tests of any other file depend on each other."""
+        """With --resume, deselect passed tests.
+
+        A stage can run alone from a checkpoint. Other tests depend on each other, so their whole file runs again.
+        """
         self._selected = [*items]
         if self._resume:
             left = self._open()

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A closed place: everything that a Kubespray downloads and pulls, made here and served here.
+"""The offline mirror ("place"): builds and serves every file and image that Kubespray downloads.
 
-Each place serves all that was made for any release, so that a cluster can go from one to the next in it: only the
-variables of a place are those of one release.
+Each place serves everything that was built for any release, so a cluster can be upgraded in it. Only its variables are
+specific to one release.
 """
 
 from __future__ import annotations
@@ -35,17 +35,17 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 FILES_PORT = 8088
 REGISTRY_PORT = 5000
-# The tests' own image: not Kubespray's, pulled by the pods that the tests start.
+# The image for the tests' own pods, which Kubespray does not use.
 TOOLS = ("registry/e2e-tools", "1")
-# That of an add-on which a test switches on.
+# Include the image of an add-on that one test enables.
 ADDON = "registry_enabled: true"
-# The images that kubeadm names, and Kubespray's downloads do not.
+# Images that kubeadm needs but that Kubespray's `downloads` does not list.
 KUBEADM_IMAGES = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy")
 
 
 @dataclass(frozen=True)
 class Place:
-    """What was made: programs by module, the folder of files, the registry's storage, Kubespray's variables for it."""
+    """A built mirror: binaries by module, the file directory, the registry storage and the Kubespray variables."""
 
     built: Mapping[str, Built]
     files: Path
@@ -53,11 +53,11 @@ class Place:
     variables: Mapping[str, Any]
     settings: Mapping[str, str]
     kubernetes: str
-    # Whether it is served under the names of the public servers, and needs no mirror variables.
+    # True if the mirror impersonates the public servers, so that the cluster needs no mirror variables.
     is_public: bool = False
 
     def group_vars(self, gateway: str) -> dict[str, str]:
-        """The texts by name for group_vars/k8s_cluster of a cluster that is served from that address."""
+        """Return the group_vars/k8s_cluster files, by name, for a cluster that reaches the mirror at `gateway`."""
         if self.is_public:
             return {
                 "z-hosts.yml": self.settings["z-hosts.yml"],
@@ -70,19 +70,19 @@ class Place:
         return {**self.settings, "z-place.yml": yaml.safe_dump({**here, **self.variables})}
 
     def versions(self) -> dict[str, str]:
-        """The version of each module that is in it."""
+        """Return the version of each component in the mirror."""
         built = {name: each.version for name, each in self.built.items()}
         return {"kubernetes": self.kubernetes, **built}
 
     def tools(self, gateway: str) -> str:
-        """The image of the tests' own pods in a cluster that is served from that address."""
+        """Return the name of the tests' own image, for a cluster that reaches the mirror at `gateway`."""
         name, tag = TOOLS
         registry = "quay.io" if self.is_public else f"{gateway}:{REGISTRY_PORT}"
         return f"{registry}/{name.split('/', 1)[1]}:{tag}"
 
     @contextmanager
     def serve(self, gateway: str) -> Iterator[None]:
-        """Serve all of it on that address of this machine."""
+        """Run the file server, registry and DNS server for the duration of the block, at `gateway`."""
         program = self.built["registry"].programs["registry"]
         with ExitStack() as stack:
             stack.enter_context(_servers.files(self.files.parent, gateway, FILES_PORT))
@@ -97,12 +97,12 @@ class Place:
 
 
 def name_server(gateway):
-    """The DNS server that answers. The gateway itself drops queries, for the faults that need a silent one."""
+    """Return the address of the working DNS server. The gateway itself drops queries, which some faults need."""
     return f"{gateway.rpartition('.')[0]}.{_lab.DNS_HOST}"
 
 
 def cache() -> Path:
-    """Where everything that was made is kept, for every checkout of this user."""
+    """Return the cache directory for build results, shared by all of this user's checkouts."""
     home = os.environ.get("XDG_CACHE_HOME") or str(Path.home() / ".cache")
     return Path(home) / "k8n-cluster" / "e2e"
 
@@ -114,12 +114,11 @@ def make(
     defaults: Collection[str] = (),
     kubernetes: str = "",
 ) -> Place:
-    """Make what the cache does not have; raises BuildError or EvaluationError with what to do.
+    """Build whatever the cache lacks. Raises BuildError or EvaluationError with a hint.
 
-    environment: that in which ansible-playbook finds another Kubespray than the installed one.
-    settings: further group_vars, as text, whose images are needed too.
-    defaults: variables of group_vars.yml that keep Kubespray's default instead.
-    kubernetes: another version than Kubespray's default.
+    `environment` makes ansible-playbook use another Kubespray than the installed one. `settings` is the text of extra
+    group_vars whose images are also needed. `defaults` lists variables of group_vars.yml that keep Kubespray's default
+    instead. `kubernetes` overrides Kubespray's default version.
     """
     if missing := _programs.missing_toolchain():
         raise _programs.BuildError(missing)
@@ -165,7 +164,7 @@ def _make(folder, say, environment, settings, common):
 
 
 def _settings(without: Collection[str] = ()) -> dict[str, str]:
-    """The group_vars that every closed place has."""
+    """Return the group_vars files that all mirrors share, omitting the variables in `without`."""
     lab = yaml.safe_load((HERE / "group_vars.yml").read_text(encoding="utf-8"))
     return {
         "offline.yml": (ROOT / "docs/offline/group_vars.yml").read_text(encoding="utf-8"),

@@ -25,21 +25,21 @@ SPEED_CALLBACKS = ("compiled_templates", "compiled_modules", "loaded_filters", "
 
 @contextmanager
 def operator_home():
-    """The home directory of a temporary user of this machine. It is kept, for the logs."""
+    """Create a temporary user on this machine and yield its home directory, which is kept for its logs."""
     home = Path(tempfile.mkdtemp(prefix="k8n-plain-"))
     left_over = any(entry.pw_name == USER for entry in pwd.getpwall())
     subprocess.run(["usermod" if left_over else "useradd", "-d", home, USER], check=True)
     try:
         yield home
     finally:
-        # Its SSH control masters.
+        # Stop the user's SSH control masters.
         subprocess.run(["pkill", "-KILL", "-u", USER], check=False)
         subprocess.run(["chown", "-R", "root:", home], check=True)
         subprocess.run(["userdel", "--force", USER], check=True)
 
 
 class PlainCluster(LabCluster):
-    """node1 is the control plane host, and the others are workers."""
+    """A cluster in which node1 is the control plane host and the others are workers."""
 
     def __init__(self, folder, name, addresses):
         super().__init__(folder, name, addresses)
@@ -100,7 +100,7 @@ class PlainCluster(LabCluster):
         )
 
     def on_host(self, host, command):
-        """As root and without SSH, so that the tests need no sudo password."""
+        """Run a command as root and without SSH, so that the tests need no sudo password."""
         return subprocess.run(
             [*LAB, "exec", str(self.spec), host, "sh", "-c", command],
             capture_output=True, text=True, check=False, timeout=120,

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The programs of a cluster, built from their Go modules, in the versions that the installed Kubespray asks for."""
+"""Build the cluster's binaries from their Go modules, in the versions that the installed Kubespray requires."""
 
 from __future__ import annotations
 
@@ -24,22 +24,22 @@ import yaml
 
 HERE = Path(__file__).resolve().parent / "programs"
 Say = Callable[[str], None]
-# Two at a time: one compiles on every core, the other downloads or links.
+# Two parallel builds: one compiles on all cores while the other downloads or links.
 AT_A_TIME = 2
-# The first that knows the tools of a go.mod.
+# The first Go version that supports `tool` directives in go.mod.
 GO = (1, 24)
-# No data for debuggers, which the linker drops anyway, no inlining, and one thread for each package, since several
-# compile at a time: a third less CPU for the build. Go's own library, where a cluster spends its time, keeps inlining.
+# These flags save a third of the build's CPU time: no debug data (the linker drops it anyway), no inlining, and one
+# thread per package (several compile at once). The standard library, where a cluster spends its time, keeps inlining.
 GCFLAGS = ("-gcflags=all=-dwarf=false -l -c=1", "-gcflags=std=-dwarf=false -c=1")
 
 
 class BuildError(Exception):
-    """A program cannot be built; the text says which, and what to do."""
+    """A binary cannot be built. The message names it and gives a fix."""
 
 
 @dataclass(frozen=True)
 class Recipe:
-    """How one folder of programs/ is built."""
+    """The build options for one directory in programs/."""
 
     folder: Path
     version: str | None = None
@@ -57,20 +57,20 @@ class Recipe:
 
 @dataclass(frozen=True)
 class Built:
-    """Programs of one module: their version without v, and where they are by name."""
+    """The built binaries of one module: the version without "v", and their paths by name."""
 
     version: str
     programs: Mapping[str, Path]
 
 
 def recipes() -> list[Recipe]:
-    """All of programs.yml, the longest build first, as it stands there."""
+    """Return the recipes of programs.yml in file order, which puts the longest build first."""
     read = yaml.safe_load((HERE / "programs.yml").read_text(encoding="utf-8"))
     return [Recipe(HERE / name, **(options or {})) for name, options in read.items()]
 
 
 def missing_toolchain() -> str | None:
-    """What this machine lacks to build them, as a sentence with its cure; None where it has everything."""
+    """Return a message with a fix if a build tool is missing, otherwise None."""
     said = _go("version", check=False) if shutil.which("go") else ""
     version = re.search(r"\bgo(\d+)\.(\d+)", said)
     if not version or (int(version[1]), int(version[2])) < GO:
@@ -90,9 +90,9 @@ def missing_toolchain() -> str | None:
 def build(
     wanted: Mapping[str, Any], cache: Path, say: Say, names: Collection[str]
 ) -> dict[str, Built]:
-    """Build whatever the cache does not have, and return all of it by the folder's name.
+    """Build whatever the cache lacks, and return the results by recipe name. Raises BuildError.
 
-    wanted: the values of Kubespray's version variables. names: the recipes that are needed. Raises BuildError.
+    `wanted` holds the values of Kubespray's version variables. `names` selects the recipes.
     """
     todo = [recipe for recipe in recipes() if recipe.name in names]
 
@@ -121,11 +121,11 @@ def _built(recipe: Recipe, wanted: Mapping[str, Any], cache: Path, say: Say) -> 
 
 
 def _module(recipe: Recipe) -> tuple[str, list[str], str]:
-    """The module whose version counts, its main packages, and the version that go.mod requires."""
+    """Return the recipe's main module, its main packages, and the version that go.mod requires."""
     read = json.loads(_go("mod", "edit", "-json", str(recipe.folder / "go.mod")))
     packages = [tool["Path"] for tool in read["Tool"]]
     required = {each["Path"]: each["Version"] for each in read["Require"]}
-    # A program of our own is made of the first of them.
+    # For a main package of our own, fall back to the first required module.
     module = next(
         (path for path in required if f"{packages[0]}/".startswith(f"{path}/")),
         next(iter(required)),
@@ -134,9 +134,9 @@ def _module(recipe: Recipe) -> tuple[str, list[str], str]:
 
 
 def _served(module: str, asked: str) -> str:
-    """That version, or the nearest one that is served: a later patch release, else the next below, else the next above.
+    """Return `asked` if the Go proxy has it, else a later patch release, else the next lower or higher version.
 
-    Kubespray refuses an etcd that lacks what a patch release has brought.
+    A later patch comes first because Kubespray rejects an etcd below a minimum patch release.
     """
     if _go("list", "-m", f"{module}@{asked}", check=False):
         return asked
@@ -158,8 +158,8 @@ def _parts(version: str) -> tuple[int, ...]:
 
 
 def _digest(recipe: Recipe) -> str:
-    """What else the programs depend on: our files and the toolchain."""
-    # Wherever this checkout lies.
+    """Hash the build inputs other than the version: the recipe, its files and the Go toolchain."""
+    # Use a relative path, so that the hash does not depend on the checkout's location.
     recipe_as_text = repr((replace(recipe, folder=Path(recipe.name)), GCFLAGS))
     ours = b"".join(path.read_bytes() for path in sorted(recipe.folder.iterdir()))
     content = recipe_as_text.encode() + ours + _go("version").encode()
@@ -168,12 +168,12 @@ def _digest(recipe: Recipe) -> str:
 
 def _compile(recipe: Recipe, module: str, version: str, packages: list[str], target: Path) -> None:
     target.parent.mkdir(parents=True, exist_ok=True)
-    # Beside its target, where nobody else looks, so that a build that is cut off leaves nothing half done.
+    # Build in a temporary directory and rename it, so that an interrupted build leaves no partial result.
     with tempfile.TemporaryDirectory(dir=target.parent) as scratch:
         folder, out = Path(scratch) / "module", Path(scratch) / "out"
         shutil.copytree(recipe.folder, folder)
         _edit(recipe, module, version, folder)
-        # Compilers that collect their garbage more rarely need a tenth less of the processors.
+        # Less frequent garbage collection saves a tenth of the compiler's CPU time.
         env = {"CGO_ENABLED": "1" if recipe.cgo else "0", "GOGC": "400"}
         tags = ["-tags", recipe.tags] if recipe.tags else []
         out.mkdir()
@@ -188,7 +188,7 @@ def _compile(recipe: Recipe, module: str, version: str, packages: list[str], tar
 
 
 def _edit(recipe: Recipe, module: str, version: str, folder: Path) -> None:
-    """Let the copy of go.mod require that version, of all modules that are released together with it."""
+    """Edit the copied go.mod to require `version` for the module and all modules released together with it."""
     read = json.loads(_go("mod", "edit", "-json", cwd=folder))
     before = {each["Path"]: each["Version"] for each in read["Require"]}
     together = [path for path, required in before.items() if required == before[module]]
@@ -221,7 +221,7 @@ def _go(
     check: bool = True,
     what: str = "",
 ) -> str:
-    """Run the Go toolchain as this machine is set up for it; its standard output, empty where it failed unchecked."""
+    """Run `go` and return its stdout. If it fails and `check` is false, return an empty string."""
     done = subprocess.run(
         ["go", *argv], cwd=cwd or HERE, capture_output=True, text=True, check=False,
         env={**os.environ, "GOFLAGS": "-mod=mod", **(env or {})},

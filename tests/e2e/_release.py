@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Another Kubespray than the installed one, with the ansible-core that it wants, as `controller` gives it to a user."""
+"""Use another Kubespray release, with its own ansible-core, as the `controller` playbook installs it."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import os
 import subprocess
 from pathlib import Path
 
-# Where tests/setup.sh keeps Kubespray's repository, from which init takes the sample, too.
+# Kubespray's repository, as provided by tests/setup.sh. init also takes the sample inventory from it.
 REPOSITORY = Path(__file__).resolve().parent.parent.parent / ".cache" / "kubespray.git"
 
 
@@ -25,7 +25,7 @@ def has(version: str) -> bool:
 
 
 def missing(version: str) -> str | None:
-    """What to do where this release cannot be installed from here, None where it can."""
+    """Return a hint if the repository lacks this release, otherwise None."""
     if has(version):
         return None
     return (
@@ -35,11 +35,11 @@ def missing(version: str) -> str | None:
 
 
 def activated(directory: Path) -> dict[str, str]:
-    """The environment of a shell that has sourced what `controller` has put there; this one where there is nothing."""
+    """Return the environment after sourcing the directory's `activate` file, or the current one if it has none."""
     script = directory / "activate"
     if not script.is_file():
         return dict(os.environ)
-    # That has this collection, too, and what it installs shall be found there.
+    # Drop PYTHONPATH: it also contains this collection, and would hide the copy that `controller` installed.
     own = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
     said = subprocess.run(
         ["sh", "-c", '. "$0" && exec env -0', str(script)],

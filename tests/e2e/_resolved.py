@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Debian's systemd-resolved for a lab host. Its package would change the resolver of every host in the image."""
+"""Install systemd-resolved on one lab host. In the lab image, its package would change every host's resolver."""
 
 from __future__ import annotations
 

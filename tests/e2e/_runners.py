@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Lab hosts as runners of apply."""
+"""Use lab hosts as remote runners for apply."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def join(cluster, *options):
 
 
 def install(cluster: LabCluster, addresses: Sequence[str]) -> None:
-    """Give them this Ansible, for their own Python."""
+    """Install the local Ansible version on the runners, with wheels for their Python."""
     python = cluster.said(name(addresses[0]), "python3 -V").split()[1]
     site, archive = cluster.folder / "site", cluster.folder / "site.tar"
     subprocess.run(
@@ -88,14 +88,14 @@ def install(cluster: LabCluster, addresses: Sequence[str]) -> None:
 
 
 def option(cluster: LabCluster, addresses: Sequence[str]) -> tuple[str, str]:
-    """The arguments of apply."""
+    """Return the apply arguments that select these runners."""
     ssh = shlex.join(["ssh", *cluster.ssh, "-o", "ServerAliveInterval=10"])
     commands = [f"{ssh} {address} ansible-runner worker" for address in addresses]
     return "-e", json.dumps({"k8n_batch_runners": commands})
 
 
 def batch_cpu(cluster: LabCluster, address: str) -> dict[str, float]:
-    """CPU seconds of the batches since the last call, by their limit."""
+    """Return the CPU seconds of each batch since the last call, keyed by the batch's --limit."""
     lines = cluster.said(name(address), "cat /opt/runner/cpu && rm /opt/runner/cpu").splitlines()
     return {
         words[words.index("--limit") + 1]: float(words[0]) + float(words[1])

@@ -22,7 +22,7 @@ _BOOT_SECONDS = 90
 
 
 class Operation(NamedTuple):
-    """points match the tasks at which a fault may strike. is_done reads the outcome from the cluster."""
+    """A prepared operation. `points` are patterns of tasks at which a fault may strike; `is_done` checks the result."""
 
     command: tuple
     points: tuple
@@ -60,7 +60,7 @@ def renew(cluster):
 
 
 def maintain(cluster):
-    """The task leaves its mark in the API, because the host may be reinstalled."""
+    """Run a maintenance task that leaves its mark in the API, because the host may be reinstalled."""
     task = {
         "name": "Label the namespace",
         "ansible.builtin.raw": f"{KUBECTL} label namespace default maintained=yes",
@@ -80,7 +80,7 @@ def maintain(cluster):
 
 
 def restore(cluster):
-    # The snapshot of the deployment predates the application.
+    # Take a new snapshot, because the one from the deployment predates the application.
     well(cluster.run(*SNAPSHOT))
     kubectl(cluster, "create configmap not-in-the-snapshot")
     given = "k8n_snapshot=latest k8n_restore_cluster=cluster.local"
@@ -103,7 +103,10 @@ FAULTS = ("killed run", "power loss", "power loss of all hosts", "reinstalled ho
 
 
 class Turn(NamedTuple):
-    """A run is killed, alone or by a power loss. A host is reinstalled after the operation."""
+    """One operation with one fault.
+
+    The run is killed at `point`, optionally with a power loss. A reinstallation happens after the run instead.
+    """
 
     operation: Callable
     fault: str
@@ -130,14 +133,15 @@ class Turn(NamedTuple):
                     time.time(),
                 )
                 recovery.power_cycle(cluster, hosts)
-                # The operation may have stopped what would come back.
+                # The result is ignored: the interrupted operation may have stopped components that would otherwise
+                # restart.
                 settles(lambda: has_restarted(cluster, hosts, since), _BOOT_SECONDS)
             _resume(cluster)
         assert is_done()
 
 
 def _resume(cluster):
-    """A killed run prints nothing, so the user asks verify."""
+    """Resume as verify advises, since a killed run prints no resume command."""
     output = cluster.run(*VERIFY, "-e", "k8n_verify_workload=false").output
     if command := resume_command(output):
         well(cluster.paste(command))
@@ -152,7 +156,7 @@ def play(life, say, seed, choices=OPERATIONS):
 
 
 def sequence(seed, choices=OPERATIONS):
-    """Each operation once, and each fault at least once."""
+    """Return seeded random turns that contain each operation once and each fault at least once."""
     chance = random.Random(seed)
     operations, faults = (
         chance.sample(each, len(each)) for each in (choices, (*FAULTS, chance.choice(FAULTS)))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What air-gapped lab hosts use: a web server, a registry and a DNS server."""
+"""The servers for air-gapped lab hosts: a web server, a registry and a DNS server."""
 
 from __future__ import annotations
 
@@ -28,12 +28,12 @@ STARTS_WITHIN = 60
 
 class Quiet(SimpleHTTPRequestHandler):
     def log_message(self, format: str, *args: object) -> None:
-        """Say nothing among the tests' lines."""
+        """Suppress the request log."""
 
 
 @contextmanager
 def files(root: Path, address: str, port: int) -> Iterator[None]:
-    """Serve a folder on that address of this machine."""
+    """Serve the directory `root` over HTTP on this address and port."""
     handler = functools.partial(Quiet, directory=str(root))
     with ThreadingHTTPServer((address, port), handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -45,7 +45,7 @@ def files(root: Path, address: str, port: int) -> Iterator[None]:
 
 @contextmanager
 def registry(program: Path, storage: Path, address: str, port: int) -> Iterator[None]:
-    """Run the registry on that address of this machine; raises BuildError where it does not answer."""
+    """Run the registry on this address and port. Raises BuildError if it does not respond."""
     config = {
         "version": 0.1,
         "log": {"level": "error", "accesslog": {"disabled": True}},

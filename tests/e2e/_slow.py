@@ -19,7 +19,7 @@ READY = "kubectl --request-timeout=2s get endpointslices -l kubernetes.io/servic
 
 @contextmanager
 def stateful_set(cluster):
-    """Each replica has only its own node to return to."""
+    """Run the StatefulSet during the block. Affinity rules leave a drained replica only its own node to return to."""
     labels = {"app": "slow"}
     container = {
         "name": "main",
@@ -62,7 +62,7 @@ def stateful_set(cluster):
 
 
 def ready(cluster):
-    """None while the API is down."""
+    """Return the number of ready endpoints, or None while the API is down."""
     done = cluster.on_host(FIRST, READY)
     slices = None if done.returncode else json.loads(done.stdout)["items"]
     return slices and sum(

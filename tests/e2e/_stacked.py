@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Three control plane hosts that are also etcd members and workers, and two spare hosts. Commands run here."""
+"""Three control plane hosts that are also etcd members and workers, and two spares. This machine runs Ansible."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ CONTROL_PLANE = [FIRST, SECOND, THIRD]
 
 
 class StackedCluster(LabCluster):
-    """The cluster directory is in the lab's state, so that each checkpoint has it."""
+    """A cluster whose directory lies in the lab's state directory, so that checkpoints include it."""
 
     def __init__(self, place, say):
         super().__init__(ROOT / ".cache/e2e-stacked", "e2e-stacked", ADDRESSES)
@@ -48,7 +48,7 @@ class StackedCluster(LabCluster):
         self.hosts = {each["name"]: each["address"] for each in self.recorded()["hosts"]}
 
     def use(self, release):
-        """Do what upgrade_path prints for a Kubespray release, and set the checksums of its downloads."""
+        """Switch to a Kubespray release as upgrade_path instructs, and set the checksums of its downloads."""
         self.install(release)
         place = _place.make(self._say, activated(self.directory))
         self.versions = place.versions()
@@ -63,7 +63,7 @@ class StackedCluster(LabCluster):
         )
 
     def layout(self, hosts, **roles):
-        """List these hosts. roles are ip_list's control_plane and etcd, by host name."""
+        """Put these hosts in the inventory. `roles` sets ip_list's `control_plane` and `etcd`, given as host names."""
         self.listed([self._known[host] for host in hosts])
         for option, names in roles.items():
             self.sets(option, [self._known[host] for host in names])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A bundle in the format of k8n.cluster.bundle. The lab serves its content, and builds only what it lacks."""
+"""An optional bundle from k8n.cluster.bundle. The lab serves its content, and builds only what it lacks."""
 
 from __future__ import annotations
 
@@ -18,7 +18,10 @@ VARIABLE = "K8N_E2E_BUNDLE"
 
 @dataclass(frozen=True)
 class Supplied:
-    """files: path and checksum by URL without the scheme. images: directory and digest by (repository, tag)."""
+    """A bundle's content.
+
+    `files` maps a URL without scheme to (path, checksum). `images` maps (repository, tag) to (directory, digest).
+    """
 
     files: dict = field(default_factory=dict)
     images: dict = field(default_factory=dict)
@@ -29,7 +32,7 @@ class Supplied:
 
 
 def read():
-    """The bundle that the environment names, or an empty one. Raises BuildError."""
+    """Return the bundle that K8N_E2E_BUNDLE names, or an empty one. Raises BuildError."""
     if not os.environ.get(VARIABLE):
         return Supplied()
     root = Path(os.environ[VARIABLE]).resolve()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the tests of an upgrade share."""
+"""Helpers for the upgrade tests."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ OLD = "v2.30.0"
 
 
 def versions(cluster: LabCluster) -> set[str]:
-    """Those of all kubelets, and of the API server."""
+    """Return the Kubernetes versions of all kubelets and the API server."""
     found = {node["status"]["nodeInfo"]["kubeletVersion"] for node in items(cluster, "nodes")}
     return {*found, json.loads(kubectl(cluster, "get --raw /version"))["gitVersion"]}
 
 
 def cordoned(cluster: LabCluster) -> str:
-    """The nodes that are."""
+    """Return the cordoned nodes, as `kubectl get -o name` prints them."""
     return kubectl(cluster, "get nodes --field-selector=spec.unschedulable=true -o name")
 
 
@@ -37,12 +37,12 @@ def drained(ran):
 
 
 def version_of(kubespray: Path) -> str:
-    """That of the Kubespray that is installed there."""
+    """Return the version of the Kubespray collection installed at this path."""
     return str(json.loads((kubespray / "MANIFEST.json").read_text())["collection_info"]["version"])
 
 
 def assert_upgraded(cluster: LabCluster, place: Place) -> None:
-    """All runs in the versions of this place, and nothing is left to do."""
+    """Assert that the cluster is healthy, uncordoned and running the versions of the mirror `place`."""
     new = place.versions()
     assert versions(cluster) == {f"v{new['kubernetes']}"}
     for host in cluster.groups()["etcd"]:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which files and images a Kubespray needs: its own answer, evaluated with the cluster's settings."""
+"""Evaluate Kubespray's variables with the cluster's settings to find the files and images that it needs."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ GROUPS = ("kube_control_plane", "kube_node", "etcd")
 
 
 class EvaluationError(Exception):
-    """Kubespray's variables cannot be evaluated; the text is Ansible's."""
+    """Kubespray's variables cannot be evaluated. The message contains Ansible's output."""
 
 
 @dataclass(frozen=True)
@@ -45,10 +45,10 @@ class Wanted:
 def wanted(
     settings: Iterable[str], names: Iterable[str], environment: Mapping[str, str] | None = None
 ) -> Wanted:
-    """Ask Kubespray.
+    """Evaluate Kubespray's downloads and version variables. Raises EvaluationError.
 
-    settings: the texts of the cluster's group_vars, in their order. names: the version variables whose values are
-    needed. environment: that of another Kubespray than the installed one. Raises EvaluationError.
+    `settings` holds the texts of the cluster's group_vars files, in order. `names` lists the version variables to
+    return. `environment` selects another Kubespray than the installed one.
     """
     with tempfile.TemporaryDirectory() as scratch:
         folder = Path(scratch)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A stand-in for the web: curl and skopeo ask for public addresses, and servers of this machine answer."""
+"""A mock of the internet that redirects the public URLs used by curl and skopeo to local servers."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ REGISTRIES = ("registry.k8s.io", "docker.io", "quay.io", "ghcr.io")
 
 @contextmanager
 def web(files: Path, registry: str, home: Path) -> Iterator[None]:
-    """Serve a folder whose files lie below their hosts' names, to programs that have home as their HOME.
+    """Serve `files`, which has one directory per host name, to programs that run with `home` as HOME.
 
-    registry: HOST:PORT of one that runs, in plain HTTP, and has the images by their names without the registry.
+    `registry` is the HOST:PORT of a running plain-HTTP registry that has the images without their registry prefix.
     """
     key, certificate = home / "key.pem", home / "certificate.pem"
     subprocess.run(
@@ -59,7 +59,7 @@ def web(files: Path, registry: str, home: Path) -> Iterator[None]:
 
 
 class _ByHost(Quiet):
-    """The host that was asked for is the first folder."""
+    """Serves each request from the directory named after its Host header."""
 
     def translate_path(self, path: str) -> str:
         return super().translate_path(f"/{self.headers['Host'].partition(':')[0]}{path}")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The closed place as fixtures. `make e2e` starts these tests."""
+"""Fixtures for air-gapped lab clusters. Run these tests with `make e2e`."""
 
 from __future__ import annotations
 
@@ -35,14 +35,14 @@ def pytest_configure(config):
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Files that share a cluster follow each other."""
+    """Order the tests so that files that share a cluster run consecutively."""
     turns = {name: number for number, name in enumerate(IN_TURN)}
     items.sort(key=lambda item: turns.get(item.path.name, len(turns)))
 
 
 @pytest.fixture(scope="session")
 def kubespray() -> Path:
-    """Where the real Kubespray is installed. Without it there is nothing to test, and that is a failure here."""
+    """The path of the installed Kubespray. Fails instead of skipping if it is missing, since every test needs it."""
     found = _closed.installed_kubespray(os.environ["ANSIBLE_COLLECTIONS_PATH"])
     if found is None:
         pytest.fail("Kubespray is not installed; `make setup` says how it gets there.")
@@ -51,7 +51,7 @@ def kubespray() -> Path:
 
 @pytest.fixture(scope="session")
 def say(pytestconfig: pytest.Config) -> _programs.Say:
-    """A function that prints a text at once."""
+    """A function that prints a message immediately, bypassing pytest's capture."""
     capture = pytestconfig.pluginmanager.getplugin("capturemanager")
 
     def at_once(text: str) -> None:
@@ -63,20 +63,20 @@ def say(pytestconfig: pytest.Config) -> _programs.Say:
 
 @pytest.fixture(scope="session")
 def place(kubespray: Path, say: _programs.Say) -> _place.Place:
-    """Everything that Kubespray downloads and pulls; the first time that takes 10 to 20 minutes, and one sees it."""
+    """The mirror with everything that Kubespray downloads. The first build takes 10 to 20 minutes."""
     return _place.make(say)
 
 
 @pytest.fixture(scope="session")
 def stack() -> Iterator[ExitStack]:
-    """Closing it removes the shared cluster."""
+    """An ExitStack that removes the shared cluster when it is closed."""
     with ExitStack() as opened:
         yield opened
 
 
 @pytest.fixture(scope="module")
 def no_cluster(stack: ExitStack) -> None:
-    """For a file that boots its own hosts: the machine has room for one cluster."""
+    """Remove the shared cluster for a file that boots its own hosts: the machine can run only one cluster."""
     stack.close()
 
 
@@ -95,10 +95,10 @@ def closed(
     tmp_path_factory: pytest.TempPathFactory,
     request: pytest.FixtureRequest,
 ) -> Callable[..., LabCluster]:
-    """A function that boots hosts with the closed place in reach and makes their cluster's directory.
+    """A function that boots air-gapped hosts with a mirror, and creates their cluster directory.
 
-    One cluster is there at a time. Whoever asks for the same again gets it as it was left, unless a test has failed
-    since it was made: then its hosts are booted again. release: another Kubespray than the installed one, by its tag.
+    Only one cluster exists at a time. A second call with the same name returns it unchanged, unless a test has failed
+    since its creation; then new hosts are booted. `release` is a Kubespray tag to use instead of the installed one.
     """
     there: LabCluster | None = None
     failed = 0

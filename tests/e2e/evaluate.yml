@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What the installed Kubespray needs with the settings of this inventory, by its own words: its `downloads`.
+# Evaluates Kubespray's `downloads` and version variables with the settings of this inventory.
 - name: What Kubespray needs
   hosts: k8s_cluster
   gather_facts: true

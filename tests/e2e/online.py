@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""On machines with internet, to Ready nodes and back; started by `make e2e-online`, and only there (see README.md)."""
+"""Deploy and scale a cluster on machines with internet access. Only `make e2e-online` runs this (see README.md)."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ from _kubernetes import (
     settles,
 )
 
-# Three for the cluster, and one that joins and leaves.
+# Three hosts for the cluster, and one that joins and leaves.
 ADDRESSES = os.environ.get("K8N_E2E_NODES", "").split()
 USER = os.environ.get("K8N_E2E_USER", "")
 KEY = os.environ.get("K8N_E2E_KEY", "")
-# It answers its own name over HTTP; curl and a resolver are in the image.
+# This image serves its hostname over HTTP, and includes curl and a resolver.
 IMAGE = "registry.k8s.io/e2e-test-images/agnhost:2.53"
 WEB = f"""\
 apiVersion: apps/v1
@@ -86,14 +86,14 @@ def machines(tmp_path_factory: pytest.TempPathFactory) -> Cluster:
     return cluster
 
 
-def test_one_command_makes_a_cluster_that_is_ready(machines: Cluster) -> None:
+def test_one_command_deploys_a_ready_cluster(machines: Cluster) -> None:
     ran = machines.run(*DEPLOY)
     assert ran.code == 0, ran.output[-5000:]
     assert_hosts(machines)
     assert_ready(machines)
 
 
-def test_a_service_answers_on_every_node_from_every_node(machines: Cluster) -> None:
+def test_service_reaches_the_pods_on_all_nodes_from_every_node(machines: Cluster) -> None:
     first = machines.groups()["kube_control_plane"][0]
     machines.said(first, f"printf %s {shlex.quote(WEB)} | {KUBECTL} apply --filename -")
     assert_rolled_out(machines, "deployment/web")
@@ -102,14 +102,14 @@ def test_a_service_answers_on_every_node_from_every_node(machines: Cluster) -> N
         for pod in items(machines, "pods --selector app=web")
     }
     assert set(pods.values()) == set(machines.hosts)
-    # By its name, so that the cluster's DNS is asked, too; often enough for each of three to have its turn.
+    # Using the name also tests the cluster DNS. Send enough requests to reach all three pods.
     ask = "for i in $(seq 60); do curl -s -m 5 http://web.default.svc.cluster.local/hostname; echo; done"
     for pod in pods:
         answers = kubectl(machines, f"exec {pod} -- sh -c {shlex.quote(ask)}").split()
         assert set(answers) == set(pods), f"{pod} on {pods[pod]}"
 
 
-def test_a_second_run_changes_nothing_of_ours(machines: Cluster) -> None:
+def test_our_tasks_change_nothing_in_a_second_run(machines: Cluster) -> None:
     ran = machines.run(*DEPLOY)
     assert ran.code == 0, ran.output[-5000:]
     assert {result.task for result in ran.results if result.ours and result.changed} == set()

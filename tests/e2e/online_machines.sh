@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Makes four virtual machines of a cloud image with libvirt, and prints the variables that `make e2e-online` reads.
-#   online_machines.sh URL-OF-A-QCOW2-IMAGE FOLDER
+# Creates four libvirt VMs from a cloud image, and prints the variables that `make e2e-online` reads.
+# Usage: online_machines.sh URL-OF-A-QCOW2-IMAGE FOLDER
 set -eu
 url=$1
 folder=$2

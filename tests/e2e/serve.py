@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Serve the closed place on one address of this machine until it is told to end."""
+"""Serve the offline mirror on one address of this machine until SIGTERM."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import sys
 
 import _place
 
-# Whoever has started this waits for it.
+# The parent process waits for this line.
 SERVING = "serving"
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A deployed cluster is broken in every way that faults/ has: verify finds each, and its cure helps."""
+"""Inject every fault in faults/ into a deployed cluster. verify must report each, and its fix must work."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ from _shared import three
 
 pytestmark = pytest.mark.first_day
 
-# Faults that neither hide each other nor hinder another's cure are made at once, which saves half an hour of verify.
-# Each is still found by its own check at its own place. Those of one line take turns on the two workers.
+# Faults that do not hide each other or block each other's fixes are injected together, which saves half an hour. Each
+# must still be reported by its own check at its own place. Faults on one line alternate between the two workers.
 TOGETHER = (
     "forwarding_dropped kubelet_port_dropped disabled_at_boot cloud_taint_left",
     "large_vxlan_dropped node_ports_dropped aggregated_api_gone replicaset_controller_unbound",
@@ -26,26 +26,26 @@ TOGETHER = (
     "vxlan_dropped",
     "scheduler_removed",
     "admission_denies_pods",
-    # Nothing stops with these.
+    # None of these stops a component.
     "certificate_past certificate_soon node_cordoned clock_ahead registry_gone policy_before_dns "
     "budget_allows_nothing image_not_there",
     "kubelet_stopped kubelet_in_a_loop etcd_stopped",
     "kubelet_hangs containerd_stopped webhook_refuses_everything",
-    # The kubelets run, and only say another version.
+    # The kubelets keep running, and only report a different version.
     "kubelet_newer kubelet_older flannel_gone kube_proxy_gone",
     "api_server_out_of_reach wrong_token",
-    # Without pods of the DNS there is none that the taint would move.
+    # With CoreDNS scaled to zero, the taint has no pod to evict.
     "disk_pressure node_tainted coredns_at_zero",
     "api_server_in_a_loop",
     "etcd_no_space",
-    # Last: where their cures fail, nothing else undoes them.
+    # These come last, because nothing else undoes them if their fixes fail.
     "node_deleted registered_anew",
     "registered_anew_same_range",
 )
 
 
 def made_at_once() -> list[list[Fault]]:
-    """Each fault once; alone where the data of the unit tests is made, which is of one fault each."""
+    """Group the faults for injection. With K8N_KEEP_PROBES each runs alone, as the unit test data is per fault."""
     together = [] if KEEP else [line.split() for line in TOGETHER]
     alone = [[name] for name in names() if not any(name in each for each in together)]
     return [
@@ -69,14 +69,14 @@ def healed(broken: Broken, request: pytest.FixtureRequest) -> Iterator[Sequence[
     broken.heal(request.param)
 
 
-def test_nothing_is_found_in_a_whole_cluster(broken: Broken) -> None:
+def test_healthy_cluster_has_no_findings(broken: Broken) -> None:
     broken.is_whole("whole")
 
 
 @pytest.mark.parametrize(
     "healed", made_at_once(), indirect=True, ids=lambda faults: "+".join(each.name for each in faults)
 )  # fmt: skip
-def test_faults_are_found_and_their_cures_help(broken: Broken, healed: Sequence[Fault]) -> None:
+def test_faults_are_reported_and_their_fixes_work(broken: Broken, healed: Sequence[Fault]) -> None:
     broken.is_whole()
     broken.inject(healed)
 

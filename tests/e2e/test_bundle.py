@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A bundle of the real programs: made, served, found to lack what is taken out of it, made whole: a Ready node."""
+"""Build and serve a bundle of the real binaries, damage and repair it, and deploy a node from it."""
 
 from __future__ import annotations
 
@@ -23,26 +23,26 @@ from _kubernetes import assert_ready, items
 from _place import REGISTRY_PORT, Place
 
 ADDRESS, GATEWAY = "10.107.31.11", "10.107.31.1"
-# Beside those at which the closed place is served, which here stands for the web.
+# Different ports from those of the lab's mirror, which plays the internet here.
 FILES, REGISTRY = f"http://{GATEWAY}:8090", f"{GATEWAY}:5001"
-# What the role's registry has, by names.
+# The repositories in the registry that bundle_serve sets up.
 REPOSITORIES = Path("/var/lib/docker-registry/docker/registry/v2/repositories")
 
 
 class Bundle:
-    """Its folder, and the two commands of its user."""
+    """A bundle directory, and the two playbooks that build and serve it."""
 
     def __init__(self, cluster: LabCluster, folder: Path, web: Path) -> None:
         self.cluster, self.folder, self.web = cluster, folder, web
 
     def make(self) -> Ran:
-        """With the stand-in for the web, which curl and skopeo find in their HOME."""
+        """Run `bundle` against the mock internet, which curl and skopeo find through their HOME."""
         return self._run(
             "bundle", {"k8n_kubespray_source": str(_release.REPOSITORY)}, "env", f"HOME={self.web}"
         )
 
     def serve(self) -> Ran:
-        """On this machine, as the hosts see it."""
+        """Run `bundle_serve` on this machine, at the address that the hosts can reach."""
         ports = {"bundle_serve_files_port": 8090, "bundle_serve_registry_port": 5001}
         return self._run("bundle_serve", {"bundle_serve_address": GATEWAY, **ports})
 
@@ -59,7 +59,7 @@ class Bundle:
 
 @pytest.fixture(scope="module")
 def cluster(closed: Callable[..., LabCluster], place: Place) -> LabCluster:
-    """Its settings name no place: only the file that bundle_serve writes does."""
+    """A cluster without mirror settings, so that they come only from the file that bundle_serve writes."""
     made = closed("e2e-bundle", [ADDRESS])
     path = made.directory / "group_vars" / "k8s_cluster" / "z-place.yml"
     path.write_text(yaml.safe_dump(dict(place.variables)), encoding="utf-8")
@@ -71,7 +71,7 @@ def cluster(closed: Callable[..., LabCluster], place: Place) -> LabCluster:
 def bundle(
     cluster: LabCluster, place: Place, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[Bundle]:
-    """Made and served. Not in pytest's folder, which nginx may not read."""
+    """A built and served bundle. It lies outside pytest's temporary directory, which nginx cannot read."""
     home = tmp_path_factory.mktemp("home")
     with tempfile.TemporaryDirectory(prefix="k8n-bundle-", dir="/var/tmp") as folder:
         Path(folder).chmod(0o755)
@@ -89,7 +89,7 @@ def bundle(
                     )  # fmt: skip
 
 
-def test_no_host_can_put_another_image_into_the_registry(bundle: Bundle) -> None:
+def test_registry_rejects_pushes(bundle: Bundle) -> None:
     image = next(iter(bundle.manifest()["images"].values()))
     done = subprocess.run(
         [
@@ -101,8 +101,8 @@ def test_no_host_can_put_another_image_into_the_registry(bundle: Bundle) -> None
     assert done.returncode and "403" in done.stderr, done
 
 
-def test_its_wheels_are_all_that_kubespray_runs_with(bundle: Bundle) -> None:
-    """isolated: PIP_FIND_LINKS may name others on this machine."""
+def test_bundled_wheels_satisfy_kubesprays_requirements(bundle: Bundle) -> None:
+    """Uses --isolated, because PIP_FIND_LINKS may point to other wheels on this machine."""
     ran = bundle.cluster.run(
         "python3", "-m", "pip", "--isolated", "install", "--dry-run", "--ignore-installed",
         "--no-index", "--find-links", str(bundle.folder / "wheels"),
@@ -111,7 +111,7 @@ def test_its_wheels_are_all_that_kubespray_runs_with(bundle: Bundle) -> None:
     assert ran.code == 0, ran.output[-5000:]
 
 
-def test_preflight_names_each_file_and_image_that_is_not_whole(bundle: Bundle) -> None:
+def test_preflight_reports_each_missing_or_damaged_file_and_image(bundle: Bundle) -> None:
     manifest = bundle.manifest()
     files, images = list(manifest["files"]), list(manifest["images"])
     for name in files[:3]:
@@ -136,7 +136,7 @@ def test_preflight_names_each_file_and_image_that_is_not_whole(bundle: Bundle) -
     )
 
 
-def test_the_commands_that_it_names_make_it_whole_and_a_node_becomes_ready(bundle: Bundle) -> None:
+def test_rebuilding_repairs_the_bundle_and_the_node_becomes_ready(bundle: Bundle) -> None:
     images = len(bundle.manifest()["images"])
     assert f"{images} of {images} images are already in the bundle." in bundle.make().output
     bundle.serve()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`make demo` to Ready nodes. This is the deployment of `make test`."""
+"""Run `make demo` until the nodes are Ready. This is the deployment that `make test` runs."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def output(no_cluster, place):
         assert done.returncode == 0, done.stdout[-5000:]
         yield done.stdout
     finally:
-        # Not --down, which also removes the lab's images.
+        # Do not use the demo's --down, which also removes the lab's images.
         demo.stop_servers()
         subprocess.run([*demo.LAB, "down", demo.SPEC], check=True)
     shutil.rmtree(demo.WORK)
@@ -64,7 +64,7 @@ def test_the_output_ends_with_the_nodes_and_a_private_kubeconfig(output):
     assert kubeconfig.stat().st_mode & 0o777 == 0o600
 
 
-def test_a_change_ends_with_a_snapshot_to_which_a_restore_returns(cluster):
+def test_restore_returns_to_the_snapshot_taken_after_a_change(cluster):
     well(cluster.run(*ADOPT))
     change(cluster, node_labels={"rack": "one"})
     kubectl(cluster, "label nodes --all rack-")

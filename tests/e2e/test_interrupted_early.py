@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Interrupted on one host from the beginning to the end, at each place once; then the cluster is Ready and verified."""
+"""Interrupt a one-host deployment once at each point. Afterwards the cluster must be Ready and pass verify."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ PLACES = [
     Place("prepare", "/roles/prepare/tasks/hosts_line.yml:", power=HOST),
     Place("download", '"task": "Check and fetch the files and images"'),
     Place("container engine", 'Containerd | Unpack containerd archive"', power=HOST),
-    # Within the next task, which goes on on the host: certificates are made.
+    # The delay hits the next task, which generates the certificates and keeps running on the host.
     Place("etcd certificates", 'Gen_certs | copy certs generation script"', later=0.5),
     Place("etcd start", 'Configure | reload systemd"'),
-    # By this file Kubespray takes the kubelet for installed, and its systemd unit is not there yet.
+    # Kubespray treats the kubelet as installed once this file exists, but its systemd unit is still missing.
     Place("kubelet", 'Write kubelet environment config file (kubeadm)"', power=HOST),
-    # Where kubeadm has run and no network plugin is there yet, Kubespray itself cannot go on.
+    # Kubespray alone cannot resume once kubeadm has run and no network plugin is installed yet.
     Place("kubeadm init", 'Initialize first control plane node (1st try)"'),
     Place("after kubeadm init", "/roles/kubernetes-apps/cluster_roles/"),
     Place("apps", "/roles/kubernetes-apps/ansible/"),
@@ -40,19 +40,21 @@ def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
 
 @pytest.fixture(scope="module")
 def commands() -> list[list[str]]:
-    """The command with which the next run goes on, last."""
+    """The commands used so far. The last one resumes the deployment."""
     return [START]
 
 
 @pytest.mark.parametrize("where", PLACES, ids=lambda where: where.name)
-def test_it_is_interrupted(cluster: LabCluster, commands: list[list[str]], where: Place) -> None:
+def test_deployment_is_interrupted(
+    cluster: LabCluster, commands: list[list[str]], where: Place
+) -> None:
     commands.append(interrupt(cluster, where, commands[-1]))
     if where.name == "etcd certificates":
-        # Up to there the images were pulled again, which the interrupted pull has not hindered.
+        # The runs so far have shown that images can be pulled after an interrupted pull, so skip downloads from now on.
         cluster.sets("vars", NO_DOWNLOADS)
 
 
-def test_the_printed_command_then_ends_with_ready_nodes(
+def test_printed_resume_command_ends_with_ready_nodes(
     cluster: LabCluster, commands: list[list[str]]
 ) -> None:
     assert_ends_ready(cluster, commands[-1])

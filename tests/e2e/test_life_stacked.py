@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The life of three control plane hosts that start on the previous Kubespray release."""
+"""The life cycle of a cluster with three control plane hosts that starts on the previous Kubespray release."""
 
 from __future__ import annotations
 

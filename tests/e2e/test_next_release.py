@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Kubespray v2.32, or its stand-in, on ansible-core 2.19: to Ready nodes without the speed-ups and with them.
+"""Deploy with Kubespray v2.32, or its stand-in, on ansible-core 2.19, without and with the speed-ups.
 
-Then the same again, a worker that comes and goes, and a setting.
+Then deploy again, add and remove a worker, and change a setting.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ def plain(closed: Callable[..., LabCluster]) -> Ran:
 
 @pytest.fixture(scope="module")
 def cluster(closed: Callable[..., LabCluster], plain: Ran) -> LabCluster:
-    """The same hosts, booted anew after that run."""
+    """The same hosts, freshly booted after the run without speed-ups."""
     return two_hosts(closed, "e2e-next")
 
 
@@ -70,11 +70,9 @@ def test_one_command_ends_with_ready_nodes(cluster: LabCluster, first: Ran) -> N
     assert _measured.total_off(first.output) < 0.2
 
 
-def test_each_task_came_to_the_same_on_each_host_without_the_speed_ups(
-    plain: Ran, first: Ran
-) -> None:
+def test_task_results_are_the_same_with_and_without_the_speed_ups(plain: Ran, first: Ran) -> None:
     well(plain)
-    # What a speed-up says where it leaves an ansible-core alone.
+    # A speed-up prints this warning if it disables itself on an unsupported ansible-core.
     assert "does not support ansible-core" not in first.output
     with_them, without = came_to(first), came_to(plain)
     assert (with_them - without, without - with_them) == ({}, {})
@@ -82,21 +80,21 @@ def test_each_task_came_to_the_same_on_each_host_without_the_speed_ups(
 
 
 def came_to(ran: Ran) -> Counter[tuple[object, ...]]:
-    """How often each task ended in each way on each host, wherever the collections were installed."""
+    """Count the task results by task, host and outcome, ignoring where the collections are installed."""
     return Counter(
         (each.place.rpartition("/ansible_collections/")[2], each.task, each.host, each.state, each.changed)
         for each in ran.results
     )  # fmt: skip
 
 
-def test_a_second_run_changes_nothing_of_ours(cluster: LabCluster, first: Ran) -> None:
+def test_our_tasks_change_nothing_in_a_second_run(cluster: LabCluster, first: Ran) -> None:
     again = cluster.run(*DEPLOY)
     assert "VERIFY: 2 of 2 hosts without findings." in well(again)
     assert {result.task for result in again.results if result.ours and result.changed} == set()
     assert _measured.total_off(again.output) < 0.2
 
 
-def test_a_worker_comes_and_goes(cluster: LabCluster, first: Ran) -> None:
+def test_worker_is_added_and_removed(cluster: LabCluster, first: Ran) -> None:
     cluster.listed(ADDRESSES)
     assert titles(cluster) == [f"Add the worker {THIRD}"]
     applied = cluster.run(*APPLY)
@@ -111,7 +109,7 @@ def test_a_worker_comes_and_goes(cluster: LabCluster, first: Ran) -> None:
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
 
 
-def test_a_setting_comes_by_a_part_of_kubespray(cluster: LabCluster, first: Ran) -> None:
+def test_setting_is_applied_by_a_tagged_kubespray_run(cluster: LabCluster, first: Ran) -> None:
     (cluster.directory / "group_vars/k8s_cluster/z-more.yml").write_text("kubelet_max_pods: 99\n")
     assert " --tags " in well(cluster.run(*PLAN))
     assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
@@ -119,10 +117,8 @@ def test_a_setting_comes_by_a_part_of_kubespray(cluster: LabCluster, first: Ran)
         assert "maxPods: 99" in cluster.said(host, "sudo cat /etc/kubernetes/kubelet-config.yaml")
 
 
-def test_none_of_these_runs_did_anything_of_ours_that_is_deprecated(
-    cluster: LabCluster, first: Ran
-) -> None:
-    """Where the stand-in needs conditions that are no booleans, one of ours would be a mere warning, too."""
+def test_our_code_causes_no_deprecation_warnings(cluster: LabCluster, first: Ran) -> None:
+    """The stand-in allows non-boolean conditionals, so one in our code would show up only as such a warning."""
     logs = "".join(path.read_text() for path in (cluster.directory / "logs").glob("*.log"))
     origins = set(re.findall(r"^\[DEPRECATION WARNING\].*\nOrigin: (.+)", logs, re.M))
     assert origins or not _next.stands_in(_next.RELEASE)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From one address to a Ready node by the real Kubespray: the main job, in the least time."""
+"""The fastest end-to-end test: deploy one host to a Ready node with the real Kubespray."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def test_one_command_ends_with_a_ready_node(cluster: LabCluster, deployed: Ran) 
     assert_ready(cluster)
 
 
-def test_verify_has_nothing_against_it_and_etcd_is_warned_of(deployed: Ran) -> None:
+def test_verify_passes_and_the_single_etcd_member_is_pointed_out(deployed: Ran) -> None:
     assert "VERIFY: 1 of 1 host without findings." in deployed.output
     assert "Workload test passed: pods ran on 1 of 1 node," in deployed.output
     assert "etcd: 1 member, majority 1, survives no loss." in deployed.output
@@ -48,5 +48,5 @@ def test_the_run_ends_with_the_nodes_and_the_kubeconfig(cluster: LabCluster, dep
     assert kubeconfig.stat().st_mode & 0o777 == 0o600
 
 
-def test_a_pod_reaches_itself_by_its_services_name(cluster: LabCluster, deployed: Ran) -> None:
+def test_pod_reaches_itself_through_its_service_name(cluster: LabCluster, deployed: Ran) -> None:
     assert_web(cluster)

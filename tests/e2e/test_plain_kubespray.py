@@ -39,14 +39,14 @@ def cluster(no_cluster, kubespray, say):
         made.image = place.tools(made.gateway)
         made.set_up(release, {**place.group_vars(made.gateway), "zz-plain.yml": settings})
         made.listed(ADDRESSES[:2])
-        # Here, so that after a failure no test waits for a cluster that is not there.
+        # Deploy in the fixture, so that after a failure no test waits for a missing cluster.
         well(made.playbook("cluster.yml"))
         assert_settled(made)
         yield made
 
 
 def assert_settled(cluster):
-    """While the metrics API is down, verify warns and its namespace cannot be deleted."""
+    """Wait for the metrics API too: while it is down, verify warns and cannot delete its namespace."""
     assert_ready(cluster)
     assert settles(lambda: "node2" in kubectl(cluster, "top nodes"))
 
@@ -55,12 +55,12 @@ def ours(cluster, name, *options):
     return well(cluster.playbook(f"k8n.cluster.{name}", *options))
 
 
-def test_kubespray_installs_it(cluster):
+def test_plain_kubespray_installs_the_cluster(cluster):
     assert "k8s_cluster" not in (cluster.inventory / "inventory.ini").read_text()
     assert ready(cluster) == {"node1", "node2"}
 
 
-def test_it_differs_from_the_other_clusters(cluster):
+def test_cluster_uses_the_non_default_settings(cluster):
     pods = " ".join(pod["metadata"]["name"] for pod in items(cluster, "pods -n kube-system"))
     for name in ("etcd-node1", "nginx-proxy-node2", "kube-router-"):
         assert name in pods
@@ -70,7 +70,7 @@ def test_it_differs_from_the_other_clusters(cluster):
     cluster.said("node1", f"/usr/local/bin/etcdctl.sh get {SECRET} | grep -qa k8s:enc:secretbox")
 
 
-def test_it_is_adopted(cluster):
+def test_cluster_is_adopted(cluster):
     output = ours(cluster, "adopt")
     assert "OVERWRITTEN" not in output and "Not checked for manual edits" not in output, output
     assert [host["name"] for host in cluster.recorded()["hosts"]] == ["node1", "node2"]

@@ -41,7 +41,7 @@ def cluster(closed, say):
 
 @pytest.fixture(scope="module")
 def joined(cluster):
-    """The output of apply. The second runner gets two batches at once."""
+    """Join the workers, and return the output of apply. The second runner gets two batches at once."""
     cluster.listed(NODES)
     well(cluster.run(*PLAN))
     installed = "test -e /etc/systemd/system/kubelet.service"
@@ -62,7 +62,7 @@ def test_workers_join_although_a_runner_is_killed(cluster, joined):
 def test_an_upgrade_finishes_the_cordoned_node_first(cluster, joined, place):
     assert versions(cluster) == {f"v{PREVIOUS}"}
     use(cluster, place)
-    # The new version rejects the gate, so it must also leave kubeadm's ConfigMaps.
+    # The new version rejects this feature gate, so the upgrade must also remove it from kubeadm's ConfigMaps.
     cluster.set_variables(kube_feature_gates=None)
     serial = ("-e", '{"serial": [1, 2]}')
     assert steps(cluster, *serial)[-1] == ("upgrade",)

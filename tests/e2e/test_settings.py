@@ -76,7 +76,7 @@ def test_pods_without_masquerading_are_reported(cluster):
     assert "pod_egress_failed" not in well(cluster.run(*VERIFY))
 
 
-def test_a_full_run_puts_the_samples_into_effect(cluster):
+def test_full_run_applies_the_sample_settings(cluster):
     cluster.on_host(FIRST, "kubectl create secret generic older --from-literal=word=abc")
     mirror = [
         {
@@ -125,7 +125,7 @@ def test_a_full_run_puts_the_samples_into_effect(cluster):
     assert "calico_mtu: pending" in later
 
 
-def test_removed_settings_leave_nothing_and_ten_more_take_effect(cluster):
+def test_removed_settings_leave_nothing_behind_and_ten_more_take_effect(cluster):
     more = {name: value for each in MORE for name, value in each["variables"].items()}
     cluster.on_host(
         FIRST,
@@ -150,7 +150,7 @@ def test_removed_settings_leave_nothing_and_ten_more_take_effect(cluster):
     ] == []
 
 
-def test_a_file_that_was_never_loaded_is_found_and_the_running_value_outranks_the_record(cluster):
+def test_unloaded_config_is_reported_and_live_value_overrides_recorded_value(cluster):
     cluster.said(
         FIRST,
         "sed -i 's/leaseDuration: 25s/leaseDuration: 20s/' /etc/kubernetes/kubescheduler-config.yaml",

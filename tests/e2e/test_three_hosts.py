@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From three addresses in two subnets to Ready nodes, by the real Kubespray; then again, and then with losses."""
+"""Deploy three hosts in two subnets with the real Kubespray, deploy again, and then stop etcd members."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from _shared import three
 
 pytestmark = pytest.mark.first_day
 
-# After deploy, which has audited Kubespray's checks before it started Kubespray.
+# A play appended to site.yml that saves the result of deploy's audit of Kubespray's checks.
 AUDIT = """\
 - hosts: k8s_cluster
   gather_facts: false
@@ -41,7 +41,7 @@ def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
 
 @pytest.fixture(scope="module")
 def first(cluster: LabCluster) -> Ran:
-    """The run by which new hosts become a cluster; in the end it writes down what its audit has said."""
+    """The first deployment, which also saves its audit result as audit.json."""
     site = cluster.directory / "site.yml"
     own = site.read_text()
     site.write_text(own + AUDIT)
@@ -79,12 +79,12 @@ def test_kubespray_passed_every_check_that_the_audit_passed(
         if gate:
             met.setdefault(gate, set()).add(result.state)
     assert {gate for gate, states in met.items() if "fails" in states} == set()
-    # Each of them was come to.
+    # Kubespray reached each of these checks.
     assert set(passed.values()) - set(met) == set()
 
 
-def test_verify_names_what_somebody_has_changed_on_a_host(cluster: LabCluster, first: Ran) -> None:
-    """The second run, below, follows the advice: deploy again."""
+def test_verify_reports_a_manual_change_on_a_host(cluster: LabCluster, first: Ran) -> None:
+    """The next test follows verify's advice by deploying again."""
     config = "/etc/kubernetes/kubelet-config.yaml"
     cluster.said("node-10-107-1-12", f"sudo sed -i 's/^maxPods: .*/maxPods: 250/' {config}")
     found = " ".join(cluster.run(*VERIFY).output.split())
@@ -92,7 +92,7 @@ def test_verify_names_what_somebody_has_changed_on_a_host(cluster: LabCluster, f
     assert f"{changed} {config}: maxPods is 250 instead of 110." in found
 
 
-def test_a_second_run_restarts_nothing_and_changes_only_what_kubespray_always_does(
+def test_second_run_restarts_nothing_and_our_tasks_change_nothing(
     cluster: LabCluster, first: Ran
 ) -> None:
     began, pods = since(cluster, "etcd", "containerd"), started(cluster)
@@ -110,7 +110,7 @@ def test_a_second_run_restarts_nothing_and_changes_only_what_kubespray_always_do
 
 
 def since(cluster: LabCluster, *services: str) -> list[str]:
-    """When each of the services was started, on each host."""
+    """Return the start time of each service on each host."""
     return [
         cluster.said(host, f"systemctl show -P ActiveEnterTimestampMonotonic {service}")
         for host in cluster.hosts
@@ -119,7 +119,7 @@ def since(cluster: LabCluster, *services: str) -> list[str]:
 
 
 def started(cluster: LabCluster) -> dict[str, int]:
-    """Every pod, and how often its containers were started again."""
+    """Return the container restart count of every pod."""
     return {
         f"{pod['metadata']['namespace']}/{pod['metadata']['name']} {pod['metadata']['uid']}": sum(
             each["restartCount"] for each in pod["status"]["containerStatuses"]
@@ -128,7 +128,9 @@ def started(cluster: LabCluster) -> dict[str, int]:
     }
 
 
-def test_etcd_survives_what_the_report_said_and_no_more(cluster: LabCluster, first: Ran) -> None:
+def test_etcd_tolerates_exactly_the_failures_that_the_report_states(
+    cluster: LabCluster, first: Ran
+) -> None:
     said = "survives the loss of 1. The loss of the zone 10.107.1.0/24 stops etcd."
     assert f"etcd: 3 members, majority 2, {said}" in first.output
     zone, last = ["node-10-107-1-11", "node-10-107-1-12"], "node-10-107-2-11"
@@ -144,7 +146,7 @@ def test_etcd_survives_what_the_report_said_and_no_more(cluster: LabCluster, fir
 
 
 def writes(cluster: LabCluster, member: str) -> bool:
-    """Whether etcd, asked at one member, takes a value."""
+    """Return True if a write through this etcd member succeeds."""
     done = cluster.on_host(member, f"{ETCDCTL} --command-timeout 10s put k8n-e2e x")
     assert done.stdout.strip() == "OK" or done.returncode, done.stderr
     return done.returncode == 0

@@ -26,7 +26,7 @@ def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
     return closed("e2e-pair", ADDRESSES, etcd=2, vars=NO_DOWNLOADS)
 
 
-def test_two_members_are_refused_before_any_host(cluster: LabCluster) -> None:
+def test_two_members_are_refused_before_any_host_is_contacted(cluster: LabCluster) -> None:
     ran = cluster.run(*DEPLOY)
     assert ran.code == 1
     assert ran.results == []
@@ -43,21 +43,21 @@ def test_two_members_are_accepted_by_a_waiver(cluster: LabCluster) -> None:
     ran = cluster.run(*DEPLOY, *given)
     assert ran.code == 0, ran.output[-5000:]
     assert "until 2999-12-31: the third member comes next week" in ran.output
-    # Without the waiver ip_list refuses as before, and nobody could say which hosts are the members.
+    # Later commands have no waiver, so ip_list would reject the inventory again.
     cluster.sets("allow_even_etcd", True)
     assert len(cluster.groups()["etcd"]) == 2
     assert_hosts(cluster)
     assert_ready(cluster)
 
 
-def test_it_is_adopted_from_a_plain_inventory(cluster: LabCluster, tmp_path: Path) -> None:
+def test_cluster_is_adopted_from_a_plain_inventory(cluster: LabCluster, tmp_path: Path) -> None:
     hosts = str(tmp_path / "hosts.yaml")
     well(cluster.run("ansible-inventory", "--list", "--yaml", "--export", "--output", hosts))
     well(cluster.run(*ADOPT, "-i", hosts))
     assert json.loads((tmp_path / ".k8n" / "deployed.json").read_text()) == cluster.recorded()
 
 
-def test_a_member_that_is_no_control_plane_takes_a_snapshot_with_the_keys(
+def test_snapshot_from_a_member_outside_the_control_plane_has_the_keys(
     cluster: LabCluster,
 ) -> None:
     for _twice in range(2):

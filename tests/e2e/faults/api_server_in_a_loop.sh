@@ -8,7 +8,7 @@
 # at: control_plane
 set -eu
 NAME=kube-apiserver.yaml
-# In one step, and nothing else into that folder: the kubelet runs each file there, half of one, too.
+# Replace the manifest atomically, with no temporary file in its directory: the kubelet runs every file there.
 put() {
   cp -p "/root/$NAME.$1" "/root/$NAME"
   mv "/root/$NAME" "/etc/kubernetes/manifests/$NAME"
@@ -22,7 +22,7 @@ case $1 in
       curl -sk -m 2 https://127.0.0.1:6443/livez > /dev/null || break
       sleep 1
     done
-    # For the next one to come, and to end.
+    # Give the new container time to start and crash.
     sleep 5
     ;;
   cure)

@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# The hosts share the kernel's clock: only Python's is ahead.
+# The hosts share the kernel's clock, so only Python's clock is set ahead.
 #
 # on: worker
 # finds: clock_off

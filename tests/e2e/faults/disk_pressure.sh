@@ -15,7 +15,7 @@ case $1 in
     sed -i '/^evictionHard:/,/^[^ ]/{/^evictionHard:/d;/^ /d}' "$FILE"
     printf 'evictionHard:\n  nodefs.available: "99%%"\n' >> "$FILE"
     systemctl restart kubelet
-    # It looks every 10 s, and tells as often.
+    # The kubelet checks for pressure and reports its status every 10 s.
     sleep 15
     ;;
   cure)

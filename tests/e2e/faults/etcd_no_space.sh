@@ -8,7 +8,7 @@
 # at: worker
 set -eu
 export PATH=$PATH:/usr/local/bin
-# Not its health: with an alarm it has none.
+# Use a read, because the health check fails while an alarm is active.
 answers() {
   for _ in $(seq 60); do
     etcdctl.sh get nothing > /dev/null 2>&1 && return
@@ -18,16 +18,16 @@ answers() {
 case $1 in
   inject)
     cp /etc/etcd.env /root/etcd.env.good
-    # History that nobody needs, up to a limit that the next writes pass.
+    # Create useless revision history, then set a quota that the next writes exceed.
     head -c 1000000 /dev/zero | tr '\0' x > /root/filling
     for _ in $(seq 12); do etcdctl.sh put filling < /root/filling > /dev/null; done
-    # Not by the file's own size: it grows in steps of 16 MB, ahead of what is in it.
+    # Use dbSize, not the file size: the file grows in steps of 16 MB, ahead of its content.
     size=$(etcdctl.sh endpoint status -w json | grep -oE '"dbSize":[0-9]+' | cut -d: -f2)
     sed -i '/^ETCD_QUOTA_BACKEND_BYTES=/d' /etc/etcd.env
     echo "ETCD_QUOTA_BACKEND_BYTES=$((size + 1000000))" >> /etc/etcd.env
     systemctl restart etcd
     answers
-    # What was free in it is filled first.
+    # The writes fill the database's free pages first, so many may be needed.
     for _ in $(seq 40); do etcdctl.sh put filling < /root/filling > /dev/null 2>&1 || break; done
     etcdctl.sh del filling > /dev/null || true
     etcdctl.sh alarm list | grep NOSPACE

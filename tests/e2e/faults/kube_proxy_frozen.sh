@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# Its pod stays Running, and existing Services still work.
+# The kube-proxy pod stays Running, and existing Services still work.
 #
 # on: worker
 # finds: service_unreachable

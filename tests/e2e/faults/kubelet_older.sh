@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# The kubelet says another version than it has.
+# The kubelet reports a version other than its real one.
 #
 # on: worker
 # finds: version_skew

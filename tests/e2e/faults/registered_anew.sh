@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# Kubernetes gives a node that comes anew the next range, not the one that is free now.
+# Kubernetes gives a re-registered node the next pod CIDR, not the one that was just freed.
 #
 # on: control_plane
 # finds: pod_range_differs

@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# A controller manager that has restarted gives a node that comes anew the first range that is free.
+# After a restart, the controller manager gives a re-registered node the first free pod CIDR.
 #
 # on: control_plane
 # finds: node_not_in_flannel

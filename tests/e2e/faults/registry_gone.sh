@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# For one host it is the same whether the registry is gone or the way to it.
+# To a single host, a blocked port looks the same as a registry that is down.
 #
 # on: worker
 # finds: image_registry_silent

@@ -16,7 +16,7 @@ case $1 in
     systemctl restart kubelet
     ;;
   heal)
-    # The one that the cure has made stays.
+    # If the fix has written a new kubeconfig, keep it.
     ! grep -q 'token: wrong' "$FILE" || restore
     rm -f "$GOOD"
     ;;

@@ -55,7 +55,10 @@ def encrypt(cluster):
 
 
 def old_snapshot_and_saved_key(cluster):
-    """The snapshot predates the key. Its directory is edited to predate an upgrade too: a mock of that upgrade."""
+    """Restore from a snapshot that predates the encryption key, using a saved copy of the key.
+
+    The snapshot's cluster directory is edited so that it also seems to predate an upgrade.
+    """
     token = (cluster.directory / "credentials/kube_encrypt_token.creds").read_text().strip()
     kubectl(cluster, "create secret generic newest --from-literal=word=abc")
     lose_the_control_plane_host(cluster, OLD)
@@ -74,7 +77,7 @@ def old_snapshot_and_saved_key(cluster):
     well(cluster.paste(save.format(token)))
     assert [name for name, _ran in follow_advice(cluster)] == ["restore"]
     assert kubectl(cluster, "get secret newest -o jsonpath={.data.word}") == "YWJj"
-    # The old directory does not record the setting yet.
+    # The restored directory does not record the encryption setting yet.
     carry_out(cluster, "ansible-playbook k8n.cluster.plan -b -K")
 
 

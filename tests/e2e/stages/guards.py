@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs of Kubespray that would do harm are refused, and the printed commands lead on."""
+"""Harmful Kubespray runs are refused, and the printed commands resolve the problem."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def _the_binaries_reject_arguments_before_anything_changes(cluster):
 
 
 def _a_second_container_runtime_is_not_uninstalled(cluster):
-    """A mock of Docker: only its unit runs."""
+    """Docker is mocked by a systemd unit of that name."""
     command = (*UPGRADE[:3], "--tags", "validate-container-engine")
     cluster.said(SECOND, "systemd-run --unit docker sleep infinity")
     refused = cluster.run(*command)

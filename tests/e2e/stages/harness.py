@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The invariants themselves."""
+"""A self-test of the invariants."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from _kubernetes import kubectl
 
 
 def break_everything(cluster):
-    """Returns the invariants that are found to be broken."""
+    """Violate every invariant, and return the names of those that were detected."""
     with _invariants.violations(cluster) as found:
         kubectl(cluster, f"""-n {NAMESPACE} patch secret signing -p '{{"data": null}}'""")
         kubectl(cluster, f"-n {NAMESPACE} delete rolebinding store")
@@ -24,7 +24,8 @@ def break_everything(cluster):
         cluster.set_variables(kubelet_logfiles_max_nr=9)
         for host in cluster.hosts:
             cluster.said(host, f"iptables -t raw -I PREROUTING -p tcp --dport {PORT} -j DROP")
-        # Only the first kubeconfig has this address: the host's own components use the loopback address.
+        # Block only the baseline kubeconfig, which uses this address. The host's own components use the loopback
+        # address.
         cluster.said(
             FIRST,
             f"sed -i s/{cluster.hosts[FIRST]}:6443/127.0.0.1:6443/ /etc/kubernetes/admin.conf",

@@ -40,7 +40,7 @@ def up(cluster):
 
 
 def copy_snapshots(cluster):
-    """As verify advises."""
+    """Enable snapshot copies on other hosts, as verify advises."""
     ran, findings = _invariants.verify(cluster, "-e", "k8n_verify_workload=false")
     assert "snapshot_single_copy" in findings
     assert cluster.on_host(SECOND, "test -e /var/backups/k8n").returncode
@@ -54,11 +54,11 @@ def copy_snapshots(cluster):
 
 
 def reset_and_deploy(cluster):
-    """Only the volume outlives the cluster. up ends with the new kubeconfig, and a snapshot of the new keys."""
+    """Reset and redeploy. Only the volume survives; `up` fetches a new kubeconfig and snapshots the new keys."""
     volume = _application.state(cluster)["volume"]
     assert cluster.run(*RESET, "k8n_reset=another").code == 2
     assert ready(cluster) == {*cluster.hosts}
-    # As a reboot does.
+    # Simulate a reboot, which clears Kubespray's download directory.
     cluster.said(THIRD, "rm -rf /tmp/releases")
     well(cluster.run(*RESET, "k8n_reset=cluster.local"))
     for path in ("/etc/kubernetes", "/var/lib/etcd/member", "/usr/local/bin/kubelet"):

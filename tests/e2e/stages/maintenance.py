@@ -21,7 +21,7 @@ from .recovery import power_loss
 MAINTAIN = ("ansible-playbook", "k8n.cluster.maintain", "-b", "-e", "k8n_maintain_reboot=always")
 UPGRADE = ("ansible-playbook", "k8n.cluster.kubespray", "-b", "-e", "k8n_playbook=upgrade_cluster")
 KUBELET = "/var/lib/kubelet/pki/kubelet"
-# The next version of a package, in a repository on the host.
+# Publishes a version of a test package in an apt repository on the host.
 PUBLISH = """set -e; mkdir -p /srv/updates/p/DEBIAN; cd /srv/updates
 printf 'Package: k8n-e2e\\nVersion: {0}\\nArchitecture: all\\nMaintainer: e2e\\nDescription: e2e\\n' > p/DEBIAN/control
 dpkg-deb -b p {0}.deb
@@ -31,7 +31,7 @@ echo 'deb [trusted=yes] file:/srv/updates ./' > /etc/apt/sources.list.d/updates.
 
 
 def powered(cluster):
-    """Starts rebooted hosts again."""
+    """Return a context manager that powers rebooted hosts back on."""
     return repeated(Firmware(cluster, "").poll)
 
 
@@ -78,7 +78,7 @@ def drains_of_an_upgrade(cluster):
 
 
 def maintain(cluster):
-    """The operator finishes the first roll by hand, and resumes the second."""
+    """Run two rolling updates. The operator finishes the first by hand, and resumes the second."""
     with stateful_set(cluster):
         _roll(cluster, 1, always_served(cluster))
     _roll(cluster, 2, nullcontext())

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The default cluster loses a host, and only the commands that the product prints bring it back."""
+"""The default cluster loses a host, and is recovered using only the commands that the product prints."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ PROCESSES = "systemctl show -p MainPID etcd kubelet containerd"
 
 @contextmanager
 def nothing_lost(cluster, same_keys=True):
-    """An object that no snapshot has survives, and so do the CAs."""
+    """Assert that an object newer than all snapshots survives the block, and that the CAs do if `same_keys`."""
     name = f"late-{uuid.uuid4().hex[:8]}"
     kubectl(cluster, f"create configmap {name}")
     cas = cluster.said(FIRST, CAS)
@@ -51,7 +51,7 @@ def newest_copy(cluster):
 
 
 def lose_the_control_plane_host(cluster, copy=""):
-    """It is also the control node, so all that is left is the copy of a snapshot on another host."""
+    """Reinstall the control plane host, and rebuild the control node on it from a snapshot copy on another host."""
     cluster.reinstall(FIRST)
     cluster.set_up_control_node()
     _lab.podman(
@@ -76,7 +76,7 @@ def power_cycle(cluster, hosts):
 
 
 def power_loss(cluster, hosts=()):
-    """Of these hosts, or of all."""
+    """Power-cycle `hosts`, by default all, and wait until their pods have restarted."""
     hosts, since = hosts or [*cluster.hosts], time.time()
     power_cycle(cluster, hosts)
     wait_for_restart(cluster, hosts, since)
@@ -126,7 +126,7 @@ def damaged_database(cluster):
 
 
 def restore_in_place(cluster):
-    """Release 0.3.0 takes the snapshot. Pods that have restarted since then get addresses that it records."""
+    """Restore a snapshot taken by release 0.3.0. Pods that restarted since must get addresses that it records."""
     apply(cluster, web(cluster.image))
     assert_rolled_out(cluster, "daemonset/web")
     cluster.unpack(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Settings of the default cluster take effect, and removed ones leave only what is no longer Kubespray's."""
+"""Changed settings take effect, and removing a setting cleans up only what Kubespray still owns."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ MANAGED = (
     "/etc/kubernetes /etc/containerd /etc/nginx /etc/cni /etc/ssl/etcd /etc/etcd.env /etc/crictl.yaml /etc/nerdctl "
     "/etc/systemd/system /etc/sysctl.d /etc/modules-load.d /usr/local/bin /opt/cni/bin"
 )
-# A full run makes backups, a join token and a list of downloads. Flannel's pod resets the owner of its plugin.
+# Files that every full run changes: backups, a join token and the image list. Flannel's pod resets its plugin's owner.
 VOLATILE = ("~", ".old", "/kubeadm-client.conf", "/kubeadm-images.yaml", "/opt/cni/bin/flannel")
-# With RECORD, five changes that a model chose without knowing the design.
+# Together with RECORD, five manual edits, chosen by a model that did not know the design.
 EDITS = {
     "/etc/kubernetes/kubelet-config.yaml": ("s/^maxPods: .*/{}/", "maxPods: 150"),
     "/etc/kubernetes/manifests/kube-apiserver.yaml": (
@@ -57,7 +57,7 @@ def hosts_with(cluster, text, path):
 
 
 def state(cluster):
-    """Mode, owner and checksum of each file, and what the settings change in the API."""
+    """Return the mode, owner and checksum of each managed file, and the API fields that the settings affect."""
     found = {}
     for host in cluster.hosts:
         for part, action in (
@@ -82,7 +82,7 @@ def state(cluster):
 
 
 def mock_images(*names):
-    """The lab has no images of these components, so their pods run the pause image."""
+    """Return variables that replace the images of these components, which the lab lacks, with the pause image."""
     return {
         f"{name}_image_{part}": f"{{{{ pod_infra_image_{part} }}}}"
         for name in names
@@ -91,7 +91,7 @@ def mock_images(*names):
 
 
 def _narrow(cluster, tags, restarts, **variables):
-    """Only these tags run, without downloads, and only these units restart on THIRD."""
+    """Change the variables. Assert that only `tags` run, without downloads, and only `restarts` restart on THIRD."""
 
     def started():
         units = ("containerd", "etcd", "kubelet")
@@ -131,7 +131,7 @@ def narrow_settings(cluster):
         containerd_max_container_log_line_size=17000, containerd_registries_mirrors=MIRRORS, dns_memory_limit="277Mi",
     )  # fmt: skip
     assert hosts_with(cluster, "= 17000", "/etc/containerd/config.toml") == {*cluster.hosts}
-    # Only the mirror knows that registry.
+    # This registry exists only through the mirror.
     cluster.said(THIRD, "crictl pull images.example/e2e-tools:1")
     assert "277Mi" in kubectl(cluster, "-n kube-system get deployment coredns -o jsonpath={.spec}")
 
@@ -145,7 +145,7 @@ def narrow_settings(cluster):
 
 
 def leftovers(cluster):
-    """What the user has edited, or Kubespray still sets, is kept."""
+    """Removing settings deletes their leftovers, except those that the user edited or Kubespray still sets."""
     settings = {
         "containerd_registries_mirrors": MIRRORS,
         "additional_sysctl": [
@@ -196,7 +196,7 @@ def leftover_objects(cluster):
 
 
 def feature_gate_and_addon(cluster):
-    """Kubespray's cluster.yml alone would leave the API server as it is. An add-on with data is removed by hand."""
+    """Set a feature gate, which cluster.yml alone would not apply. Add an add-on with data, and remove it by hand."""
     change(cluster, kube_feature_gates=[GATE], registry_enabled=True)
     assert GATE in cluster.said(FIRST, "ps -ww -C kube-apiserver -o args=")
     assert settles(lambda: "1/1" in kubectl(cluster, "-n kube-system get pods -l k8s-app=registry"))
@@ -211,7 +211,7 @@ def feature_gate_and_addon(cluster):
 
 
 def manual_edits(cluster):
-    """adopt names them, plan refuses to lose them, and the printed variables keep them."""
+    """adopt reports manual edits, plan refuses to overwrite them, and the printed variables preserve them."""
     assert "OVERWRITTEN" not in well(cluster.run(*ADOPT))
     hosts = rf"s/^\( *\)prometheus :9153$/&\n\1hosts {{\n\1  {RECORD}\n\1  fallthrough\n\1}}/"
     kubectl(cluster, f"{COREFILE} -o yaml | sed '{hosts}' | kubectl replace -f -")

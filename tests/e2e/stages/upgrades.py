@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The default cluster is upgraded from its control plane host, by kube_version."""
+"""Upgrade the default cluster by changing kube_version, running Ansible on its control plane host."""
 
 from __future__ import annotations
 
@@ -24,17 +24,17 @@ from _upgrade import cordoned, drained, versions
 from .installation import copy_snapshots
 
 PREVIOUS = "1.34.3"
-# Kubernetes 1.35 has removed it.
+# A feature gate that Kubernetes 1.35 has removed.
 GATE = "SizeMemoryBackedVolumes"
 SETTING = f"kube_feature_gates: [{GATE}=true]"
-# A mock of their siblings, because 1.35 removes no suitable flag or admission plugin.
+# Kubernetes 1.35 removes no suitable flag or admission plugin, so simulate that with ones removed in earlier releases.
 OTHER_REMOVALS = (
     "kubectl -n kube-system get cm kubeadm-config -o yaml | sed 's/^ *- name: event-ttl/"
     "      - {name: insecure-port, value: x}\\n      - {name: enable-admission-plugins, value: PodSecurityPolicy}\\n&/'"
     " | kubectl replace -f -"
 )
 API_SERVER = "ps -ww -C kube-apiserver -o args="
-# The controller manager is away for longer than kubeadm waits for its Job.
+# Pauses the controller manager for longer than kubeadm waits for its health check Job.
 LATE_LEADER = (
     "until pgrep -f 'kubeadm upgrade [a]pply'; do sleep 0.2; done; "
     "for tick in $(seq 100); do pkill -STOP kube-controller; sleep 0.2; done; pkill -CONT kube-controller"
@@ -45,7 +45,7 @@ def up_with_previous_kubernetes(cluster):
     cluster.hosts[SPARE] = ADDRESSES[3]
     well(ran := cluster.deploy(SETTING))
     cluster.up_seconds = ran.seconds
-    # The sequences need a copy if they reinstall the control node.
+    # The random sequences need a snapshot copy if they reinstall the control node.
     copy_snapshots(cluster)
     assert versions(cluster) == {f"v{PREVIOUS}"}
 
@@ -59,7 +59,7 @@ def is_upgraded(cluster):
 
 
 def closed_terminal(cluster):
-    """The SSH connection is closed while kubeadm runs, whose health check is late. Workers go in waves of two."""
+    """The upgrade survives a closed SSH session and a failed kubeadm health check. Workers go in waves of two."""
     cluster.configure(cluster.newest_place, SETTING)
     assert GATE in str(refusals(cluster))
     cluster.configure(cluster.newest_place)
@@ -67,7 +67,7 @@ def closed_terminal(cluster):
     cluster.said(
         FIRST, f"cat > /run/late.sh << 'END'\n{LATE_LEADER}\nEND\nsystemd-run sh /run/late.sh"
     )
-    # It then shares no workload with the others, and can join any wave.
+    # After this, the spare node shares no workload with the others, so it can join any wave.
     kubectl(cluster, f"taint node {SPARE} reserved:NoSchedule")
     kubectl(cluster, f"drain {SPARE} --ignore-daemonsets")
     kubectl(cluster, f"uncordon {SPARE}")
@@ -119,7 +119,11 @@ def _hang_up_during_kubeadm(cluster, command):
 
 
 def killed_twice(cluster):
-    """Between two etcd members, after which one is reinstalled; and at the second worker, after which one is down."""
+    """Kill the upgrade twice.
+
+    After the first kill, between two etcd members, one member is reinstalled. After the second, at the second worker,
+    another worker is powered off.
+    """
     cluster.configure(cluster.newest_place, both_versions(cluster))
     steps(cluster)
     apply_until(cluster, "Wait for etcd up")
@@ -141,7 +145,7 @@ def killed_twice(cluster):
     assert resume_command(well(cluster.run(*PLAN))) == resume_command(ran.output) is not None
 
     cluster.off(SPARE)
-    # As after a day.
+    # Simulate an expired fact cache, as after a day.
     shutil.rmtree(cluster.directory / ".k8n/facts")
     assert settles(lambda: SPARE not in ready(cluster))
     others = carry_out(cluster, _command(cluster.run(*PLAN), "To upgrade the others first"))
@@ -161,7 +165,7 @@ def _command(ran, purpose):
 
 
 def both_versions(cluster):
-    """As in Kubespray, the checksums follow kube_version. The lab also has a directory of files for each."""
+    """Return variables that select the checksums and the mirror directory by kube_version."""
     old, new = (
         yaml.safe_load(place.group_vars(cluster.gateway)["z-place.yml"])
         for place in (cluster.place, cluster.newest_place)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The workload test of verify is safe to run on a production cluster. test_broken.py has the faults that it finds."""
+"""verify's workload test is safe to run on a production cluster. test_broken.py covers the faults that it finds."""
 
 from __future__ import annotations
 
@@ -32,7 +32,10 @@ def workload_test(cluster):
 
 
 def starting_pod(cluster):
-    """The name makes the pod essential. Its probe keeps it unready for longer than verify takes to see it."""
+    """verify suggests waiting for a starting system pod.
+
+    The name coredns-slow makes the pod count as essential, and its probe keeps it unready until verify has seen it.
+    """
     container = {
         "name": "slow",
         "image": cluster.image,
@@ -127,7 +130,7 @@ def _batches_are_merged(cluster):
 
 
 def _a_cluster_wide_default_deny_is_a_warning(cluster):
-    """Flannel enforces no policies. A MOCK of Calico's CRD holds one, and nftables drops what it would deny."""
+    """Flannel enforces no policies, so a MOCK of Calico's CRD holds the policy and nftables drops the traffic."""
     name = "globalnetworkpolicies.crd.projectcalico.org"
     plural, _dot, group = name.partition(".")
     version = {

@@ -30,7 +30,7 @@ def join(cluster):
 
 
 def add_used_worker(cluster):
-    """The host runs a mock of Docker: a unit and a volume. apply is killed after the node has joined."""
+    """Add a host with a mock Docker (a unit and a volume), and kill apply after the node has joined."""
     cluster.said(
         SPARE,
         f"echo 7 | install -D /dev/stdin {ORDERS} && systemd-run --unit docker sleep infinity",
@@ -54,10 +54,10 @@ def add_used_worker(cluster):
 
 
 def remove_worker(cluster):
-    """apply needs the cluster's name, and is killed after the drain."""
+    """Remove a worker. apply requires the cluster's name as confirmation, and is killed after the drain."""
     join(cluster)
     orders = cluster.on_host(SPARE, f"cat {ORDERS}").stdout
-    # As a reboot does.
+    # Simulate a reboot, which clears Kubespray's download directory.
     cluster.said(SPARE, "rm -rf /tmp/releases")
     cluster.listed(ADDRESSES[:3])
     assert steps(cluster) == [("remove", SPARE)]

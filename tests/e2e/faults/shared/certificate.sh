@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# The certificate NAME, of the authority CA and for SUBJECT, with an end that is so many DAYS from now.
+# Reissues the certificate NAME for SUBJECT, signed by CA, so that it expires in DAYS days.
 case $1 in
   inject)
     cd /etc/kubernetes/ssl
@@ -14,7 +14,7 @@ case $1 in
         -not_after "$(date -u -d "$DAYS days" +%Y%m%d%H%M%SZ)" -out "$NAME.crt"
     ;;
   heal)
-    # Where the cure has renewed it, that one stays.
+    # If the fix has renewed the certificate, keep it.
     cd /etc/kubernetes/ssl
     openssl x509 -in "$NAME.crt" -checkend 3000000 > /dev/null ||
       cp -p "/root/$NAME.crt.good" "$NAME.crt"

@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# The node is deleted, and comes anew as its kubelet would make it. Which range Kubernetes would give it is chance:
-# here it has the one that it had, after the sed script EDIT.
+# Deletes the Node and recreates it as its kubelet would. The pod CIDR that Kubernetes would assign is unpredictable, so
+# this script sets it to the old CIDR, modified by the sed script EDIT.
 export KUBECONFIG=/etc/kubernetes/admin.conf PATH=$PATH:/usr/local/bin
 case $1 in
   inject)
     labels=$(kubectl get node "$2" -o 'jsonpath={.metadata.labels}')
     range=$(kubectl get node "$2" -o 'jsonpath={.spec.podCIDR}' | sed "$EDIT")
-    # A kubelet that starts and finds no room in it refuses all its pods.
+    # Keep the status, because a kubelet that starts and sees no capacity on its Node rejects all its pods.
     status=$(kubectl get node "$2" -o 'jsonpath={.status}')
     kubectl delete node "$2"
     printf '{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "%s", "labels": %s},

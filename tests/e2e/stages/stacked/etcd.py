@@ -16,7 +16,7 @@ from _stacked import ADDRESSES, CONTROL_PLANE, FIRST, SECOND, THIRD
 
 from ..recovery import power_cycle
 
-# A container has the clock of its machine: so all that lasts a year is signed again, with its end in the past.
+# A container cannot have its own clock, so simulate a year by re-signing all one-year certificates as expired.
 A_YEAR_LATER = r"""sudo bash -eu <<'END'
 cd /etc/kubernetes
 ended() { openssl x509 -CA ssl/$1.crt -CAkey ssl/$1.key -not_before 20200101000000Z -not_after 20210101000000Z; }
@@ -39,7 +39,7 @@ def _lose_disks(cluster, *hosts):
 
 
 def _recover(cluster, *step):
-    """verify fails, and the plan has only this step. Returns its variables."""
+    """Assert that verify fails and that the plan has only `step`. Apply it, and return the step's variables."""
     assert _invariants.verify(cluster)[0].code == 2
     assert steps(cluster) == [step]
     (planned,) = cluster.state_file("plan.json")["steps"]
@@ -64,13 +64,13 @@ def two_members_without_data(cluster):
 
 
 def last_member_destroyed_by_kubespray(cluster):
-    """The plan warns against recover_control_plane.yml for this reason."""
+    """Kubespray's recover_control_plane.yml destroys the last member's data, which is why the plan warns against it."""
     broken = cluster.folder / "broken.ini"
     broken.write_text(f"[broken_etcd]\n{SECOND}\n{THIRD}\n[broken_kube_control_plane]\n")
     with all_keys_kept(cluster, FIRST):
         well(cluster.run(*SNAPSHOT))
         _lose_disks(cluster, SECOND, THIRD)
-        # Here the folder is a mount, which Kubespray could empty and not remove.
+        # In the lab the data directory is a mount point, which Kubespray cannot remove, so use its subdirectory.
         ran = cluster.run(
             "ansible-playbook", "kubernetes_sigs.kubespray.recover_control_plane", "-b",
             "-i", "cluster.k8n.yml", "-i", str(broken), "-e", "etcd_data_dir=/var/lib/etcd/member",
@@ -78,7 +78,7 @@ def last_member_destroyed_by_kubespray(cluster):
         ((host, task),) = ran.stopped_at()
         assert (host, task.rpartition(" : ")[2]) == (FIRST, "Restore etcd snapshot")
         cluster.said(FIRST, "sudo test ! -e /var/lib/etcd/member")
-        # As after a boot: systemd tries again and again, and each try leaves an empty database.
+        # Simulate a boot: systemd keeps restarting etcd, and each attempt leaves an empty database.
         for host in CONTROL_PLANE:
             cluster.said(host, "sudo systemctl start --no-block etcd")
 

@@ -18,8 +18,8 @@ from _stacked import ADDRESSES, FIRST, SECOND, SPARE, THIRD, WORKER
 
 from .members import assert_nodes
 
-# As each kubelet does: by its kubeconfig, which names the node's own balancer, and its certificate. kubectl is not on
-# every node.
+# Queries the API as a kubelet does, through the node's local load balancer and with its client certificate. Uses curl,
+# because kubectl is not installed on every node.
 ASK = (
     "sudo sh -c 'curl --silent --fail --max-time 5 --cacert /etc/kubernetes/ssl/ca.crt "
     "--cert /var/lib/kubelet/pki/kubelet-client-current.pem "
@@ -30,7 +30,7 @@ OF_NODES = [f"/registry/{kind}/" for kind in ("pods", "minions", "csinodes", "le
 
 
 def _not_ready(cluster):
-    """admin.conf may name a lost host."""
+    """Return the NotReady nodes. Uses the local API server, because admin.conf may point to a lost host."""
     listed = cluster.said(SECOND, f"{KUBECTL} --server https://127.0.0.1:6443 get nodes")
     return {line.split()[0] for line in listed.splitlines() if "NotReady" in line}
 
@@ -73,13 +73,14 @@ def first_host_replaced(cluster):
         with outages(cluster, SECOND, api([cluster.hosts[host] for host in members])) as away:
             well(cluster.run(*APPLY))
     assert_nodes(cluster)
-    # Kubespray would count them again: etcd1, etcd2, etcd3.
+    # The members keep their names; Kubespray alone would renumber them from etcd1.
     names = cluster.recorded()["etcd_member_names"]
     assert (names[SECOND], names[THIRD]) == ("etcd2", "etcd3")
     maps = "configmap/kubeadm-config configmap/kube-proxy -n kube-system"
     for what in (maps, "configmap/cluster-info -n kube-public"):
         assert ADDRESSES[0] not in kubectl(cluster, f"get {what} -o yaml")
-    # Kubespray restarts the second member that the API servers know before they have found the first one again.
+    # A short outage is expected: Kubespray restarts the second etcd member before the API servers have reconnected to
+    # the first.
     assert max(away, default=0) < MOST_SECONDS
 
 

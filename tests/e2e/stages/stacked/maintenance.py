@@ -63,7 +63,7 @@ def admin_context(cluster: LabCluster, server: str) -> ssl.SSLContext:
 
 
 def api_failures(addresses: list[str], context: ssl.SSLContext) -> list[str]:
-    """Try each API server once, with a read that needs etcd. Empty if one answers."""
+    """Try each API server once, with a read that needs etcd. Return the errors, or [] if any server responds."""
     errors = []
     for address in addresses:
         connection = http.client.HTTPSConnection(address, 6443, timeout=5, context=context)
@@ -74,7 +74,7 @@ def api_failures(addresses: list[str], context: ssl.SSLContext) -> list[str]:
 
 
 def service_failure(cluster: LabCluster, port: int, log: Path, turns: Iterator[int]) -> str:
-    """One request without a retry, through each node in turn except the one that the task file took out."""
+    """Send one request without retry, rotating through the nodes except the one that is under maintenance."""
     out = log.read_text().split()[-1:]
     addresses = [address for host, address in cluster.hosts.items() if host not in out]
     address = addresses[next(turns, 0) % len(addresses)]
@@ -93,7 +93,7 @@ def _check_mode(cluster: LabCluster) -> None:
 
 
 def maintain(cluster):
-    """The roll stops at the lost host and resumes. No request is lost."""
+    """Rolling maintenance stops at the host that stays down, and resumes later. No request is lost."""
     _check_mode(cluster)
     servers = [host for host in cluster.hosts if host in cluster.groups()["kube_control_plane"]]
     first, lost, _leader = sorted(servers, key=partial(is_leader, cluster))

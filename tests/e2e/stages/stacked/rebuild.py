@@ -39,7 +39,7 @@ def _restore(cluster, snapshot, watch=None, key="right.key", name="cluster.local
 
 
 def _lose_uncommitted_state(cluster):
-    """As on a new control node, except that Ansible and Kubespray stay installed."""
+    """Delete the uncommitted files, as on a new control node. Ansible and Kubespray stay installed."""
     for name in ("artifacts", "credentials", ".k8n/facts", ".k8n/snapshots"):
         shutil.rmtree(cluster.directory / name, ignore_errors=True)
     for name in ("plan.json", "steps.json", "key.json"):
@@ -59,7 +59,7 @@ def _assert_refusals(cluster, snapshot):
 
 
 def rebuild(cluster):
-    """restore is killed once. The worker's container keeps running."""
+    """Rebuild the control plane, killing restore once. The worker's container must keep running."""
     objects = web(cluster.image)
     objects[0]["spec"]["template"]["spec"]["nodeSelector"] = {"kubernetes.io/hostname": WORKER}
     apply(cluster, objects)
@@ -82,7 +82,7 @@ def rebuild(cluster):
 
 
 def restore_in_place(cluster):
-    """No API server keeps the newer state in its cache."""
+    """After a restore, no API server may serve the newer state from its cache."""
     kubectl(cluster, "create secret generic before")
     well(cluster.run(*SNAPSHOT))
     kubectl(cluster, "delete secret before")

@@ -65,7 +65,7 @@ def rolling_api_setting(cluster):
 
 
 def imported_apply(cluster):
-    """The steps run at the import, and a colleague's apply is refused meanwhile."""
+    """apply runs where a user's playbook imports it, and a colleague's concurrent apply is refused."""
     cluster.set_variables(kubelet_max_pods=99)
     wrapper, copy = cluster.folder / "wrapper.yml", cluster.state / "colleague"
     wrapper.write_text(WRAPPER)
@@ -103,7 +103,7 @@ def password_sudo(cluster):
 
 
 def apply_in_a_terminal(cluster):
-    """Without a saved plan it asks for approval, and for the sudo password only once."""
+    """Without a saved plan, apply asks for approval. It asks for the sudo password only once."""
     cluster.set_variables(node_labels={"typed": "yes"})
     at_terminal = runpy.run_path(str(ROOT / "tests/integration/_terminal.py"))["at_terminal"]
     with password_sudo(cluster):
@@ -124,7 +124,7 @@ def apply_in_a_terminal(cluster):
 
 
 def batches(cluster):
-    """Each etcd member is a batch of its own."""
+    """Kubespray runs in batches, with each etcd member in a separate batch."""
     cluster.set_variables(kubelet_custom_flags=["--registry-qps=7"])
     given = "k8n_batch_playbook=k8n.cluster.kubespray k8n_batches_dir=batches"
     well(cluster.run("ansible-playbook", "k8n.cluster.batches", "-e", given))

@@ -40,7 +40,7 @@ def deploy_previous_release(cluster):
 
 
 def upgrade(cluster):
-    """It is refused, killed at the second host and resumed. No request to the API or to a Service is lost."""
+    """The upgrade is first refused, then killed at the second host and resumed. No client request is lost."""
     ask_a_service(cluster, FIRST)
     cluster.use(RELEASE)
     _stale_variable_and_v2_key(cluster)
@@ -75,7 +75,7 @@ def _stale_variable_and_v2_key(cluster):
 
 
 def _no_way_back(cluster):
-    """The previous release would give etcd 3.5 the data of 3.6."""
+    """A rollback to the previous release is refused, because etcd 3.5 cannot use the data of 3.6."""
     cluster.use(OLD)
     assert cluster.place.versions()["etcd"] in str(refusals(cluster))
     deployed = cluster.run(*DEPLOY)
