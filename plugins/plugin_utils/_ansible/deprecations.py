@@ -15,7 +15,7 @@ from ansible.utils.display import Display
 
 
 def warn_option(module: str, option: str, advice: str) -> None:
-    """Ansible ignores removed_in_version in the argument spec of an action plugin."""
+    """Warn about a deprecated option. Ansible ignores removed_in_version in an action plugin's argument spec."""
     Display().deprecated(
         f"The option {option} of k8n.cluster.{module} is deprecated. {advice}",
         version="1.0.0",

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The size of the machine on which Ansible runs, and what it leaves to Ansible."""
+"""The control node's CPUs, memory and open-file limits."""
 
 from __future__ import annotations
 
@@ -16,17 +16,17 @@ from pathlib import Path
 
 
 def cores() -> int:
-    """How many processors it has."""
+    """Return the number of CPUs."""
     return os.cpu_count() or 1
 
 
 def memory_mb() -> int:
-    """All of its memory, in MiB."""
+    """Return the total memory in MiB."""
     return os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") // 2**20
 
 
 def available_mb(meminfo: Path = Path("/proc/meminfo")) -> int | None:
-    """The memory that processes could have now without swapping, in MiB; None where the system does not say."""
+    """Return the memory available without swapping, in MiB, or None if the system does not report it."""
     try:
         match = re.search(r"^MemAvailable:\s+(\d+) kB$", meminfo.read_text(), re.MULTILINE)
     except (OSError, ValueError):
@@ -35,7 +35,7 @@ def available_mb(meminfo: Path = Path("/proc/meminfo")) -> int | None:
 
 
 def open_files() -> tuple[int | None, int | None]:
-    """How many files one process may have open, and how many a shell may allow it; None where there is no limit."""
+    """Return the soft and hard limits on open files, with None for unlimited."""
     limits = resource.getrlimit(resource.RLIMIT_NOFILE)
     soft, hard = (None if limit == resource.RLIM_INFINITY else limit for limit in limits)
     return soft, hard

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A task that cannot be done, and what a person is told of it."""
+"""The exception with which a task refuses to run."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from typing import Any
 
 
 class RefusedError(Exception):
-    """The task cannot do it: text is what a person is to fix, msg what the task's result says."""
+    """The task cannot proceed. `text` tells the user what to fix; `msg` is the message in the task result."""
 
     def __init__(self, text: str, msg: str, **values: Any) -> None:
-        """values are further values of the result."""
+        """`values` are added to the task result."""
         super().__init__(text)
         self.msg = msg
         self.values = values

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Results of earlier tasks, given by the name of the variable that they were registered in, or as they are.
+"""Accept the results of earlier tasks either directly or as the name of a registered variable.
 
-By name, since ansible-core up to 2.18 writes what a template yields out as text and parses that again: the results of
-300 hosts cost each task a second, and what each host is given is paid for by each host.
+Passing the name is faster. Up to 2.18, ansible-core converts a template's result to a string and parses it again, which
+for the results of 300 hosts costs a second per task, on every host that receives them.
 """
 
 from __future__ import annotations
@@ -22,11 +22,11 @@ _WANTED = "a dictionary, or the name of a registered variable that holds one"
 
 
 class RegisteredError(Exception):
-    """What was given is neither; the text says what is wanted, without the name of the option."""
+    """The value is neither a result nor the name of one. The caller prefixes the message with the option name."""
 
 
 def result(given: object, variables: Mapping[str, Any]) -> Mapping[str, Any]:
-    """The result; variables are those of the task's host. Raises RegisteredError."""
+    """Return `given`, or the value that it names in `variables`. Raises RegisteredError."""
     found = variables.get(given) if isinstance(given, str) else given
     if not isinstance(found, Mapping):
         raise RegisteredError(f"is {show(given)}, it must be {_WANTED}")
@@ -34,9 +34,10 @@ def result(given: object, variables: Mapping[str, Any]) -> Mapping[str, Any]:
 
 
 def of_hosts(given: object, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """For each host its result; by name for all of the play's hosts, None for one without. Raises RegisteredError.
+    """Return the results by host. Raises RegisteredError.
 
-    NAME.KEY is what one task has returned for all under KEY; a host that is not in it is left out.
+    A variable name is looked up on every host of the play, and gives None for a host that lacks it. NAME.KEY refers to
+    a single result that holds all hosts' results under KEY; hosts that are missing there are omitted.
     """
     if not isinstance(given, str):
         return dict(result(given, task_vars))

@@ -5,53 +5,54 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What Ansible's own settings should be for a cluster: the one home of what is written for it and what is checked."""
+"""Recommended Ansible settings for a cluster, shared by the generated ansible.cfg and the preflight checks."""
 
 from __future__ import annotations
 
-# Ansible's main process has so many files open for each worker (ansible-core 2.18, 10 and 40 workers), and a few more.
+# Files that Ansible's main process keeps open per worker, and in addition (ansible-core 2.18, with 10 and 40 workers).
 FILES_PER_FORK = 4
 FILES_BESIDE = 40
-# A worker process of Ansible with Kubespray's variables in it.
+# The size of an Ansible worker process that holds Kubespray's variables.
 MEMORY_PER_FORK_MB = 100
-# What the main process keeps of each host of a run: 0.3 in a preflight (docs/automation.md), more with facts.
+# The main process's memory per host: 0.3 MiB in preflight (docs/automation.md), and more with facts.
 MEMORY_PER_HOST_MB = 1
-# Beyond this the workers of one core only wait for each other: a module's start costs the control node's CPU time.
+# More workers per core only wait for each other, because starting a module costs CPU time on the control node.
 FORKS_PER_CORE = 10
-# Ansible's own default; fewer help nobody.
+# Ansible's default; fewer forks have no benefit.
 LEAST_FORKS = 5
 
-# Ansible's default, with 2 s more for sudo, is less than a sudo that waits for one silent name server (20 s).
+# Ansible's default timeout, even with its 2 s extra for sudo, is shorter than the 20 s that sudo waits for an
+# unresponsive name server.
 TIMEOUT_SECONDS = 60
 LEAST_TIMEOUT_SECONDS = 30
 
-# kubeadm alone may take its own 300 s, and pulling all images longer.
+# kubeadm alone may take 300 s, and pulling all images takes longer.
 LEAST_TASK_TIMEOUT_SECONDS = 900
 
-# The fact caches whose connection is a folder.
+# The fact cache plugins whose connection setting is a directory.
 FILE_CACHES = ("jsonfile", "pickle", "yaml", "toml")
 
-# As long as Kubespray's own ansible.cfg keeps a connection open.
+# The same value as in Kubespray's ansible.cfg.
 CONTROL_PERSIST = "30m"
-# A Unix socket's path; ssh adds a random suffix of 17 characters while it makes one.
+# The limit for a Unix socket path, minus the 17-character suffix that ssh appends while it creates the socket.
 LONGEST_CONTROL_PATH = 108 - 1 - 17
 
 
 def forks(hosts: int, cores: int, memory_mb: int) -> int:
-    """How many workers serve that many hosts well from a control node of that size; memory_mb is all it has, in MiB.
+    """Return the recommended forks for this many hosts on a control node of this size.
 
-    Half of the memory is left to everything else.
+    `memory_mb` is the total memory in MiB. Workers may use half of it.
     """
     by_memory = memory_mb // 2 // MEMORY_PER_FORK_MB
     return max(min(hosts, cores * FORKS_PER_CORE, by_memory), min(LEAST_FORKS, max(hosts, 1)))
 
 
 def hosts_of_a_run(wanted: int, available_mb: int | None, workers: int) -> int:
-    """That many hosts, or fewer where the free memory is not enough for them; available_mb is None if not known."""
+    """Return `wanted`, capped at the number of hosts that fit in `available_mb` (None if unknown)."""
     if available_mb is None:
         return wanted
     most = (available_mb - workers * MEMORY_PER_FORK_MB) // MEMORY_PER_HOST_MB
     if most < workers:
-        # There are no more workers than hosts.
+        # With fewer hosts than forks, each host needs its own worker.
         most = available_mb // (MEMORY_PER_FORK_MB + MEMORY_PER_HOST_MB)
     return max(min(wanted, most), 1)

@@ -14,9 +14,9 @@ from ansible.errors import AnsibleError
 
 
 class Settled(Mapping[str, Any]):
-    """A host's variables, of which one that is made of facts is not there before there are any.
+    """A host's variables, in which a variable that depends on facts is missing until they are gathered.
 
-    Up to ansible-core 2.18 it is its template then; later to read it is an error.
+    Reading such a variable raises an error since ansible-core 2.19. Earlier versions return its unrendered template.
     """
 
     def __init__(self, variables: Mapping[str, Any]) -> None:

@@ -5,25 +5,25 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which texts Ansible may take for templates, and how one fails."""
+"""Mark strings as templates, and list the errors that templating can raise."""
 
 from __future__ import annotations
 
 from ansible.errors import AnsibleError
 
-# What a templating error can be: Ansible's own, and those of Python inside an expression.
+# Ansible's own errors, and Python errors raised inside an expression.
 ERRORS = (AnsibleError, TypeError, ValueError, KeyError, AttributeError, ZeroDivisionError)
 
 try:
     from ansible.template import trust_as_template
-except ImportError:  # before ansible-core 2.19 every text is a template
+except ImportError:  # before ansible-core 2.19, every string is trusted
 
     def trust_as_template(value: str) -> str:
-        """The text itself."""
+        """Return the string unchanged."""
         return value
 
 
 def trusted(value: str) -> str:
-    """The text, marked as one that may be a template."""
+    """Mark a string as trusted, so that Ansible renders it as a template."""
     marked: str = trust_as_template(value)
     return marked

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Questions to the person at the terminal, from within a task."""
+"""Prompt the user on the terminal from within a task."""
 
 from __future__ import annotations
 
@@ -23,20 +23,20 @@ _NO = ("n", "no")
 
 
 class StoppedError(Exception):
-    """The person has stopped the run in place of an answer."""
+    """The user interrupted the run instead of answering."""
 
 
 def unattended(environment: Mapping[str, str]) -> bool:
-    """Whether this is a run of a CI, in which nobody is there though it may have a terminal."""
+    """Return True in a CI job, which may have a terminal but no user."""
     return environment.get("CI", "").lower() not in ("", "0", "false", "no")
 
 
 def ask(display: Any, question: str) -> str | None:
-    """The answer without the blanks around it; None where there is nobody to ask. Raises StoppedError."""
+    """Return the stripped answer, or None if the run is not interactive. Raises StoppedError."""
     if unattended(os.environ):
         return None
     try:
-        # Of a task's process the main one asks, which has the terminal.
+        # In a worker, this call is forwarded to the main process, which owns the terminal.
         answer = display.prompt_until(question)
     except AnsiblePromptNoninteractive:
         return None
@@ -44,13 +44,13 @@ def ask(display: Any, question: str) -> str | None:
         raise StoppedError from exc
     said = str(answer.decode("utf-8", "replace")).strip()
     if said:
-        # Ansible takes away the line in which it was typed.
+        # Echo the answer, because Ansible erases the line in which it was typed.
         display.display(f"> {printable(said, _LONGEST)}")
     return said
 
 
 def agreed(display: Any, question: str, default: bool) -> bool | None:
-    """Yes or no, the default for an empty answer; None where there is nobody to ask. Raises StoppedError."""
+    """Ask a yes/no question. Return None if the run is not interactive. Raises StoppedError."""
     choices = "[Y/n]" if default else "[y/N]"
     while True:
         answer = ask(display, f"{question} {choices}")

@@ -5,11 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Variables as the inventory, group_vars and the command line have them, whatever a host says of itself.
+"""Read variables from the inventory, group_vars and the command line, ignoring facts that would override them.
 
-A fact of a host is a variable of that name, and beats the inventory. So a host that returns a fact inventory_dir,
-k8n_checks or ip with any module would decide where the control node writes, what is checked, and how others reach it.
-Only facts whose names begin with ansible_ count here, by which an inventory's own templates ask for them.
+A fact becomes a variable of the same name, with higher precedence than the inventory. A host that returns a fact named
+inventory_dir, k8n_checks or ip from any module could thus decide where the control node writes, what is checked, and
+how other hosts reach it. Only facts that start with ansible_ are kept, because inventory templates use them.
 """
 
 from __future__ import annotations
@@ -21,12 +21,12 @@ from typing import Any
 from ansible.vars.hostvars import HostVars
 
 _PREFIX = "ansible_"
-# What Ansible itself stores: the Python that it has found, and which facts it has gathered.
+# Facts that Ansible itself stores: the discovered Python, and which facts it has gathered.
 _ANSIBLES = ("discovered_interpreter_", "module_setup", "gather_subset")
 
 
 class _AnsibleFacts:
-    """A fact cache, as far as a VariableManager reads one, without facts under other names."""
+    """A read-only view of a fact cache for a VariableManager, which hides all but Ansible's own facts."""
 
     def __init__(self, cache: Any, stand_in: Mapping[str, Any]) -> None:
         self.whole = cache
@@ -39,7 +39,7 @@ class _AnsibleFacts:
 
 
 def of_hosts(hostvars: Mapping[str, Any]) -> Mapping[str, Any]:
-    """The same as Ansible's hostvars, without such facts."""
+    """Return `hostvars` without foreign facts, which are those that do not start with ansible_."""
     if not isinstance(hostvars, HostVars):
         return hostvars
     without: Mapping[str, Any] = of_manager(hostvars._variable_manager)._hostvars
@@ -47,19 +47,19 @@ def of_hosts(hostvars: Mapping[str, Any]) -> Mapping[str, Any]:
 
 
 def of_manager(manager: Any, stand_in: Mapping[str, Any] = MappingProxyType({})) -> Any:
-    """A VariableManager like this one, without such facts; stand_in are facts of hosts that have not been asked."""
-    # Not copy.copy(), which would lose what its __getstate__ leaves out.
+    """Return a copy of a VariableManager without foreign facts. `stand_in` holds defaults for missing facts."""
+    # copy.copy() would lose the attributes that __getstate__ omits.
     other = object.__new__(type(manager))
     other.__dict__.update(manager.__dict__)
     other._fact_cache = _AnsibleFacts(manager._fact_cache, stand_in)
     if manager._hostvars is not None:
-        # Which makes itself those of the manager.
+        # The constructor registers the new HostVars with the manager.
         HostVars(manager._inventory, other, manager._loader)
     return other
 
 
 def as_written(manager: Any) -> Any:
-    """The same without anything that hosts have said, or that a task has set: alike in each run."""
+    """Return a copy of a VariableManager without any facts or task-set variables, so it is the same in every run."""
     other = of_manager(manager)
     other._fact_cache = _AnsibleFacts({}, {})
     other._vars_cache, other._nonpersistent_fact_cache = {}, {}
@@ -67,9 +67,9 @@ def as_written(manager: Any) -> Any:
 
 
 def of_task(variables: Mapping[str, Any]) -> dict[str, Any]:
-    """A task's variables without such facts of its host, and with such hostvars.
+    """Return a task's variables, including its hostvars, without foreign facts.
 
-    What a play, a task or the command line sets stays: it beats facts.
+    Variables from the play, the task or the command line are kept, since they take precedence over facts.
     """
     hostvars = variables.get("hostvars")
     host = variables.get("inventory_hostname")
@@ -93,7 +93,7 @@ def of_task(variables: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def foreign(hostvars: Mapping[str, Any], host: str) -> list[str]:
-    """The names of all facts that a host has and that do not count here; hostvars with or without them."""
+    """Return the names of the host's facts that this module hides. `hostvars` may be filtered or unfiltered."""
     if not isinstance(hostvars, HostVars):
         return []
     cache = hostvars._variable_manager._fact_cache

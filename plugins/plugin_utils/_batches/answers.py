@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a batch leaves of its hosts: the report of a preflight, or for others the answers, which are judged later."""
+"""The output of a batch: a report for preflight, or for other playbooks the raw host results to evaluate later."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ from .._report.model import PASSED, UNKNOWN
 from .._text.outside import OutsideError, read_bytes
 
 REPORT, FILE = "preflight.json", "answers.json"
-# A hundred hosts leave a few MiB.
+# The results of a hundred hosts take a few MiB.
 _MOST_BYTES = 2**30
 _LONGEST = timedelta(days=1)
 _TIME = "%Y-%m-%dT%H:%M:%SZ"
-# Of a registered result what Ansible has put there, and no host has said; from 2.19 on some of it is no JSON.
+# Keys that Ansible, not the host, adds to a registered result. Since 2.19, some are not JSON-serializable.
 _ANSIBLES = {"invocation", "ansible_facts", "warnings", "deprecations", "exception"}
-# What is said of a host and not found on it alone, which only all hosts together show.
+# Checks that need the data of all hosts, even if they are reported per host.
 _OF_ALL = {check.id for check in REGISTRY.values() if check.place != HOST} | {
     check.id for check in kept.HOST_CHECKS
 }
@@ -41,7 +41,7 @@ _UNREADABLE = (OSError, OutsideError, ValueError, KeyError, TypeError, Attribute
 
 
 class Said(NamedTuple):
-    """What there is of a host: the address at which it was looked at, results by name, and as gathered() says."""
+    """A host's entry in a batch: the checked address, its results by name, and when its facts were gathered."""
 
     address: str
     results: Mapping[str, Any]
@@ -49,7 +49,7 @@ class Said(NamedTuple):
 
 
 class Batch(NamedTuple):
-    """started is when its hosts began to be looked at, took how long that was."""
+    """The output of one batch: its start time, its duration and its hosts."""
 
     started: datetime
     took: timedelta
@@ -57,12 +57,12 @@ class Batch(NamedTuple):
 
 
 def written(time: datetime) -> str:
-    """A time in UTC as all our files have it."""
+    """Format a UTC time as in all our files."""
     return time.strftime(_TIME)
 
 
 def gathered(variables: Mapping[str, Any]) -> str:
-    """When the facts among a host's variables were gathered, by its own clock in ISO 8601; "" where there are none."""
+    """Return when a host's facts were gathered, in ISO 8601 by the host's clock, or "" if it has none."""
     time = variables.get("ansible_date_time")
     return str(time.get("iso8601_micro", "")) if isinstance(time, Mapping) else ""
 
@@ -74,7 +74,7 @@ def _time(given: str) -> datetime:
 def _parse(data: Mapping[str, Any]) -> Batch:
     hosts = {}
     for host, said in data["hosts"].items():
-        # Release 0.1.0 had no workload test.
+        # Files from release 0.1.0 have no workload result.
         results = {name: dict(each) for name, each in {"workload": {}, **said["results"]}.items()}
         hosts[host] = Said(str(said["address"]), results, str(said.get("gathered", "")))
     started = _time(data["started"])
@@ -85,7 +85,7 @@ STATE = StateFile(Path(FILE), 1, _parse, "Run the affected batch again.", max_by
 
 
 def text(started: str, ended: datetime, hosts: Mapping[str, Said]) -> str:
-    """What is written of answers; started is empty where none of them depends on the time."""
+    """Return the content of answers.json. `started` is empty if no result depends on the time."""
     end = written(ended)
     said = {
         host: {
@@ -103,7 +103,10 @@ def _own(result: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def read(directory: Path, names: Collection[str], now: datetime) -> Batch | None:
-    """The answers by these names. None if they are missing or damaged: the batch must run again. Raises StateError."""
+    """Read the results with these names. Raises StateError.
+
+    Return None if they are missing or damaged; the batch must then run again.
+    """
     batch = STATE.read(directory, adopt=True)
     if batch is None or any({*names} - {*said.results} for said in batch.hosts.values()):
         return None
@@ -112,12 +115,15 @@ def read(directory: Path, names: Collection[str], now: datetime) -> Batch | None
         host: said._replace(results={name: _as_now(said.results[name], ago) for name in names})
         for host, said in batch.hosts.items()
     }
-    # What it says may be longer ago than there are dates.
+    # Cap the duration, because subtracting a bogus one from the current time could overflow.
     return Batch(batch.started, min(batch.took, _LONGEST), hosts)
 
 
 def arrived(content: bytes, now: datetime) -> bytes:
-    """Answers that end now, since their times are of another machine's clock; what is none as it is."""
+    """Shift the times in a runner's answers.json so that it ends `now`, since the runner's clock may differ.
+
+    Invalid content is returned unchanged.
+    """
     try:
         data = json.loads(content)
         took = min(_time(data["ended"]) - _time(data["started"]), _LONGEST)
@@ -127,7 +133,7 @@ def arrived(content: bytes, now: datetime) -> bytes:
 
 
 def _as_now(result: dict[str, Any], ago: int) -> dict[str, Any]:
-    """With its clock as if the host had been asked that many seconds later: verify compares those of all hosts."""
+    """Advance the result's clock reading by `ago` seconds, because verify compares the clocks of all hosts."""
     clock = result.get("clock")
     if isinstance(clock, int) and not isinstance(clock, bool):
         result["clock"] = clock + ago
@@ -135,7 +141,7 @@ def _as_now(result: dict[str, Any], ago: int) -> dict[str, Any]:
 
 
 def of_report(path: Path) -> Batch | None:
-    """What the report of a preflight has of each host; None where there is none that this release can read."""
+    """Read a preflight report as a Batch. Return None if it is missing, invalid or of another schema version."""
     try:
         report = json.loads(read_bytes(path, _MOST_BYTES))
         if report["schema_version"] != SCHEMA_VERSION:
@@ -150,13 +156,13 @@ def of_report(path: Path) -> Batch | None:
 
 
 def _probe(host: Mapping[str, Any]) -> dict[str, Any]:
-    """A host of a report as node_probe had returned it."""
+    """Convert a host's entry in a report back to the format that node_probe returns."""
     judged = Judged()
     for name, said in host["checks"].items():
         if name in _OF_ALL:
             continue
         for each in said.get("problems", ()):
-            # One that prepare would have fixed blocks here, as in any preflight after it.
+            # A finding that prepare would fix becomes blocking here, as in any preflight that runs after prepare.
             severity = WARN if each["severity"] == WARN else BLOCK
             judged.problems.append(problem_of(name, severity, each["message"], fix_of(each)))
         if said["status"] == PASSED:

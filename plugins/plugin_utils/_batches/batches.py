@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A plan of batches in a folder: what to run, and what the batches have left of all hosts."""
+"""A directory of batches: write the plan and its script, and read the batches' results for the merge."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ from . import answers
 PROGRAM = "ansible-playbook"
 PREFLIGHT, MERGE = "k8n.cluster.preflight", "k8n.cluster.merge"
 VERIFY, AUDIT = "k8n.cluster.verify", "k8n.cluster.audit"
-# The playbooks that merge can merge, and the names of what they leave of each host: a preflight what it has found,
-# the others what the host has answered.
+# The playbooks whose batches can be merged, with the names of their per-host results. preflight stores evaluated
+# findings; the others store raw results.
 MERGED = {PREFLIGHT: ("probes",), VERIFY: ("probes", "states", "workload"), AUDIT: ("commands",)}
 PLAN, SCRIPT, _HOSTS, _FACTS = "batches.json", "run.sh", "hosts", "facts"
-# Hosts change: what is older is said.
+# Warn about batches older than this, because their hosts may have changed.
 _OLD_SECONDS = 3600
 _HEAD = """\
 #!/bin/sh
@@ -43,11 +43,11 @@ trap 'exit 130' INT
 
 
 class Parts(NamedTuple):
-    """What the batches have left of each host, as the tasks had returned it.
+    """The combined results of all batches, in the format that the tasks returned.
 
-    results has it by its name, as in MERGED, and by host; left_out are the hosts without any. started is when the first
-    batch began; all hosts were asked between asked_since and now, had the batches begun so that they end now. missing
-    and old are sentences, of hosts that no batch has looked at and of batches that ran long ago.
+    `results` is keyed by result name (see MERGED), then by host. `left_out` lists the hosts without results. `started`
+    is when the first batch began. `asked_since` is now minus the longest batch duration, as if all batches had just
+    ended. `missing` and `old` are messages about hosts without usable results and about outdated batches.
     """
 
     playbook: str
@@ -78,12 +78,12 @@ STATE = StateFile(
 
 
 def needs_facts(playbook: str) -> bool:
-    """Whether a run wants the facts of hosts that a limit leaves out, as Kubespray does."""
+    """Return True if the playbook needs the facts of hosts outside --limit, as Kubespray does."""
     return playbook not in (PREFLIGHT, VERIFY)
 
 
 def shared_facts(playbook: str, folder: Path) -> dict[str, str]:
-    """The environment in which all runs of a playbook know the facts that one of them has gathered."""
+    """Return the environment variables that give all batches of a playbook a shared fact cache, if needed."""
     if not needs_facts(playbook):
         return {}
     return {
@@ -93,14 +93,14 @@ def shared_facts(playbook: str, folder: Path) -> dict[str, str]:
 
 
 def assigned(environment: Mapping[str, str]) -> list[str]:
-    """What stands before a command that is to run in it."""
+    """Return the `env NAME=value ...` prefix that runs a command with this environment."""
     return ["env", *(f"{name}={value}" for name, value in environment.items())] if environment else []  # fmt: skip
 
 
 def _commands(
     batches: int, playbook: str, inventories: Sequence[str], folder: Path
 ) -> list[list[str]]:
-    """What runs the playbook for each batch; one that can be merged leaves what needs all hosts to the merge."""
+    """Return the command for each batch. A mergeable playbook defers its checks across hosts to the merge."""
     found = []
     for number in range(1, batches + 1):
         part = folder / str(number)
@@ -116,7 +116,7 @@ def _ansible(inventories: Sequence[str], *words: str) -> list[str]:
 
 
 def _with_options(run: Sequence[str]) -> str:
-    """As a line of the script. Its own options first: of two values of a variable the last one counts."""
+    """Format a command as a script line. The script's arguments come first, so that the batch's own -e values win."""
     program, *words = run
     return f'{program} "$@" {shlex.join(words)}'
 
@@ -129,19 +129,20 @@ def write(
     environment: Mapping[str, str],
     before: Sequence[Sequence[str]] = (),
 ) -> None:
-    """Write the plan as JSON and as a script that runs in the directory that this is. Raises OSError, StateError.
+    """Write the plan as JSON, and as a script that runs in the current directory. Raises OSError, StateError.
 
-    before are the arguments of each run that comes before the batches.
+    `before` holds the arguments of each run that precedes the batches.
     """
     first = [_ansible(inventories, *words) for words in before]
     runs = _commands(len(batches), playbook, inventories, folder)
     lines = [f"cd {shlex.quote(str(Path.cwd()))} || exit"]
     lines += [f"export {name}={shlex.quote(value)}" for name, value in environment.items()]
-    # What is found in a batch is no reason to leave out the others; what interrupts hosts ends at the first failure.
+    # Findings in a mergeable batch do not stop the others. A playbook that may disrupt hosts stops at the first
+    # failure.
     end = "" if playbook in MERGED else " || exit"
     lines += [f"{_with_options(run)}{end}" for run in [*first, *runs]]
     if playbook in MERGED:
-        # A run that fails, or a host that is lost, would leave what an earlier one has found to the merge.
+        # Delete old results first; otherwise the merge would use them if a batch fails or a host is lost.
         old = [report_of(folder, playbook, number) for number in range(1, len(batches) + 1)]
         old += [folder / _FACTS] if environment else []
         lines.insert(1, shlex.join(["rm", "-rf", *map(str, old)]))
@@ -165,7 +166,7 @@ def write(
 
 
 def report_of(folder: Path, playbook: str, number: int) -> Path:
-    """The file in which a batch leaves what it has of its hosts."""
+    """Return the path of a batch's result file."""
     return folder / str(number) / (answers.REPORT if playbook == PREFLIGHT else answers.FILE)
 
 
@@ -175,9 +176,10 @@ def read(
     now: datetime,
     gathered: Callable[[str], str] | None = None,
 ) -> Parts:
-    """What a folder's batches have left; hosts are those of the inventory, each with its address, "" for none.
+    """Read the results of all batches in `folder`. Raises MistakesError.
 
-    gathered says of a host how new its facts in this run's cache are, as answers.gathered() does. Raises MistakesError.
+    `hosts` maps each inventory host to its address, or to "". `gathered` returns the timestamp of a host's facts in
+    this run's cache, in the format of answers.gathered().
     """
     again = _again(folder)
     playbook, planned = plan_in(folder)
@@ -233,7 +235,7 @@ def _again(folder: Path) -> str:
 
 
 def plan_in(folder: Path) -> tuple[str, list[tuple[list[str], list[str]]]]:
-    """The playbook, and of each batch its hosts and the words of its command. Raises MistakesError."""
+    """Return the plan's playbook, and each batch's hosts and command. Raises MistakesError."""
     try:
         plan = STATE.read(folder)
     except StateError as exc:
@@ -246,7 +248,7 @@ def plan_in(folder: Path) -> tuple[str, list[tuple[list[str], list[str]]]]:
 
 
 def _batch(folder: Path, playbook: str, number: int, now: datetime) -> answers.Batch:
-    """What a batch has left, without hosts where there is nothing."""
+    """Return a batch's results, or a Batch without hosts if there are none."""
     path = report_of(folder, playbook, number)
     judged = playbook == PREFLIGHT
     try:
@@ -265,10 +267,10 @@ def _usable(
     number: int,
     command: str,
 ) -> tuple[dict[str, answers.Said], list[str]]:
-    """What counts of a batch's hosts, and sentences that say why the rest does not."""
+    """Return the batch's usable host results, and messages that explain why the others are not."""
     usable, others, stale, why = {}, [], [], []
     for name, each in found.items():
-        # Names such as node1 are in many inventories.
+        # Compare addresses, because names such as node1 occur in many inventories.
         if each.address and hosts[name] and each.address != hosts[name]:
             others.append(name)
         elif gathered and gathered(name) < each.gathered:

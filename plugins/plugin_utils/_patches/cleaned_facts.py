@@ -5,11 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A host's facts as variables, made once for each change of the facts.
+"""Convert a host's facts to variables once per change, instead of on every use.
 
-Ansible makes them again for each task of each host, and for each look at another host's hostvars: it copies all facts,
-marks each text in them as not to be templated (ansible-core 2.19 and later read them from JSON instead), and takes out
-names that facts must not have. The callback cleaned_facts enables what is here; see docs/support.md.
+Ansible repeats the conversion for every task of every host, and for every access to another host's hostvars. It copies
+all facts, marks each string as unsafe (2.19 and later decode them from JSON instead), and removes reserved names. The
+callback cleaned_facts enables this; see docs/support.md.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from . import known_hooks
 
 try:
     from ansible.vars.fact_cache import FactCache
-except ImportError:  # ansible-core 2.19 and later, whose cache keeps texts
+except ImportError:  # ansible-core 2.19 and later, whose cache stores JSON strings
     FactCache = None
 
 _HOOKS = {
@@ -39,14 +39,14 @@ _HOOKS = {
 
 
 class Facts(dict[str, Any]):
-    """The facts of a host, and what Ansible makes of them; both hold as long as source and plugins are the same."""
+    """A host's facts with their cached conversions, valid as long as `source` and `plugins` are unchanged."""
 
     def __init__(self, facts: dict[str, Any], source: Any, plugins: list[str]) -> None:
         super().__init__(facts)
         self.source, self.plugins = source, plugins
 
     def __ior__(self, more: Any) -> Any:  # type: ignore[misc] # a dict gives itself
-        """Leave these as they are: Ansible changes the facts that it got from its cache, and gives them back to it."""
+        """Return a merged copy, because Ansible updates the facts from its cache in place before it stores them."""
         changed = dict(self)
         changed |= more
         return changed
@@ -61,11 +61,11 @@ class Facts(dict[str, Any]):
 
 
 class _Marked(dict, unsafe_proxy.AnsibleUnsafe):
-    """Already marked, so that Ansible's wrap_var gives it back as it is."""
+    """A dict whose content is already marked as unsafe, so that Ansible's wrap_var returns it unchanged."""
 
 
 class MarkedFacts(Facts, _Marked):
-    """Facts before ansible-core 2.19, which marks each text in them as not to be templated."""
+    """Facts for ansible-core before 2.19, which marks every string in them as unsafe."""
 
     def __init__(self, source: dict[str, Any], plugins: list[str]) -> None:
         super().__init__(unsafe_proxy.wrap_var(source), source, plugins)
@@ -76,15 +76,15 @@ class MarkedFacts(Facts, _Marked):
 
 
 def enable(variables: manager.VariableManager) -> None:
-    """Let Ansible make a host's facts into variables once, in this process and for those that it forks from now on."""
+    """Cache the conversion of facts, in this process and in those that it forks from now on."""
     cache = variables._fact_cache
     if FactCache:
-        # Not a dict, which Ansible takes where it cannot load a cache.
+        # Skip the plain dict that Ansible falls back to if it cannot load a cache, and an already patched cache.
         if not isinstance(cache, FactCache) or hasattr(cache, "boxes"):
             return
         variables._fact_cache = _kept(cache)
     else:
-        # A cache of this run alone gives the very facts that it has, which others may change.
+        # Skip the in-memory cache: it returns its own fact objects, which other code may modify.
         if type(cache).__name__ != "PluginInterposer" or not known_hooks.are_known(
             "cleaned_facts", _HOOKS
         ):
@@ -95,7 +95,7 @@ def enable(variables: manager.VariableManager) -> None:
 
 
 def unchanging(facts: dict[str, Any]) -> dict[str, Any]:
-    """Facts for a cache of this process alone that changes none of them; where this is enabled, made once as well."""
+    """Wrap facts that never change in this process, so that they too are converted only once if the patch is on."""
     if manager.clean_facts is not _cleaned:
         return facts
     plugins = list(connection_loader._extra_dirs)
@@ -103,7 +103,7 @@ def unchanging(facts: dict[str, Any]) -> dict[str, Any]:
 
 
 def _decoded(cache: Any) -> Any:
-    """The same cache, which reads a host's text once for each change of it."""
+    """Return a replacement for the cache that decodes a host's JSON only when it has changed."""
     process = os.getpid()
     kept: dict[str, Facts] = {}
 
@@ -115,7 +115,7 @@ def _decoded(cache: Any) -> Any:
             facts = kept.get(key)
             if facts is None or facts.source != text or facts.plugins != plugins:
                 facts = Facts(self._decode(stored), text, plugins)
-                # A worker that looks at many hosts lets go of each, as it does without.
+                # Cache only in the main process, so that a worker that reads many hosts does not grow.
                 if os.getpid() == process:
                     kept[key] = facts
             return facts
@@ -124,13 +124,16 @@ def _decoded(cache: Any) -> Any:
 
 
 def _kept(cache: FactCache) -> FactCache:
-    """The same cache, whose get() gives MarkedFacts: Ansible changes only what it takes by index."""
+    """Return a replacement for the cache whose get() returns MarkedFacts.
+
+    This is safe because Ansible modifies only the facts that it reads by indexing.
+    """
 
     class KeptFacts(FactCache):
         def __init__(self) -> None:
             self._plugin = cache._plugin
             self.process = os.getpid()
-            # In a list: who makes them while they change puts them into one that is no longer looked at.
+            # One list per host: if the facts change during a conversion, its result lands in a discarded list.
             self.boxes: dict[str, list[MarkedFacts]] = {}
 
         def get(self, key: str, default: Any = None) -> Any:
@@ -139,13 +142,13 @@ def _kept(cache: FactCache) -> FactCache:
                 source = self[key]
             except KeyError:
                 return default
-            # Which names facts must not have depends on these.
+            # The reserved fact names depend on the connection plugins.
             plugins = list(connection_loader._extra_dirs)
             for facts in box:
                 if facts.source is source and facts.plugins == plugins:
                     return facts
             facts = MarkedFacts(source, plugins)
-            # A worker that looks at many hosts of other plays lets go of each, as it does without.
+            # Cache only in the main process, so that a worker that reads many hosts does not grow.
             if os.getpid() == self.process:
                 box[:] = [facts]
             return facts

@@ -5,11 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The code of a run's templates, which all its processes share.
+"""A cache of compiled templates that all processes of a run share.
 
-Ansible evaluates a task in a process of its own for each host, and what that process has compiled ends with it. Here
-the first process that compiles a template leaves its code in the run's temporary directory, which Ansible makes for
-this user alone and removes at the end of a run that is not killed.
+Ansible evaluates each task in a new process per host, so compiled code is normally lost. Here, the first process that
+compiles a template saves the code in the run's temporary directory. Ansible makes that directory private to the user,
+and removes it at the end unless the run is killed.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from ansible.plugins.loader import filter_loader, test_loader
 from jinja2 import Environment, FileSystemBytecodeCache
 from jinja2.bccache import Bucket
 
-# What changes the code of a text, beside the class of the environment.
+# The environment options that affect the compiled code, in addition to the environment's class.
 _OPTIONS = (
     "block_start_string", "block_end_string", "variable_start_string", "variable_end_string",
     "comment_start_string", "comment_end_string", "line_statement_prefix", "line_comment_prefix",
@@ -35,17 +35,17 @@ _OPTIONS = (
     "optimized", "autoescape", "is_async",
 )  # fmt: skip
 
-# As Jinja2 names what it keeps.
+# The file name format of Jinja2's bytecode cache.
 _FILE = re.compile(r"__jinja2_([0-9a-f]{64})\.cache")
 
-# Of this process and of those that it forks later.
+# The in-memory cache, which forked workers inherit.
 _codes: dict[str, CodeType] = {}
-# When the directory had last changed before it was looked through.
+# The directory's modification time at the last scan.
 _seen = 0
 
 
 def take_in() -> None:
-    """Have what other processes have compiled at hand for those that are forked from now on."""
+    """Load the code that other processes have compiled, so that workers forked from now on inherit it."""
     global _seen
     with suppress(OSError):
         changed = os.stat(C.DEFAULT_LOCAL_TMP).st_mtime_ns
@@ -58,11 +58,11 @@ def take_in() -> None:
 
 
 def kept(environment: Environment, key: str) -> CodeType | None:
-    """The code that a process of this run has left."""
+    """Return the cached code for `key`, or None."""
     if key not in _codes:
         bucket = Bucket(environment, key, key)
-        # Without a file to read or room to write one, each process compiles for itself as it always did. Whatever
-        # else is wrong with a file: Ansible would take an error here for a text that is no template.
+        # If the cache cannot be read or written, each process compiles for itself. Suppress every error, because
+        # Ansible would take it to mean that the string is not a template.
         with suppress(Exception):
             FileSystemBytecodeCache(C.DEFAULT_LOCAL_TMP).load_bytecode(bucket)
         if bucket.code is not None:
@@ -78,17 +78,17 @@ def keep(environment: Environment, key: str, code: CodeType) -> None:
 
 
 def key_of(environment: Environment, source: str, *more: Any) -> str:
-    """What stands for a text's code: whatever changes the code is in it, and more that the caller knows of."""
+    """Return the cache key for a template. It covers everything that affects the code, plus the values in `more`."""
     finalize = environment.finalize
     how = _words(
         type(environment).__module__,
         type(environment).__qualname__,
         tuple(getattr(environment, option) for option in _OPTIONS),
-        # By name: in native mode each environment has a new one.
+        # Use the name, because in native mode each environment has a new finalize function.
         getattr(finalize, "__module__", None),
         getattr(finalize, "__qualname__", finalize),
         tuple(sorted(environment.extensions)),
-        # A role may bring another filter or test of the same name, which is called with other arguments.
+        # A role may override a filter or test with one that takes different arguments.
         tuple(tuple(loader._extra_dirs) for loader in (filter_loader, test_loader)),
         *more,
     )

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Modules whose files a host compiles once for a task, not twice.
+"""Make hosts compile each file of a module once per task instead of twice.
 
-Ansible sends a module as a zip file of sources, and Python's zipimport compiles each of them to learn its name, and
-again to run it. The callback compiled_modules enables what is here; see docs/support.md.
+Ansible sends a module as a zip file of sources. Python's zipimport compiles each file to find its name, and again to
+run it. The callback compiled_modules enables this; see docs/support.md.
 """
 
 from __future__ import annotations
@@ -20,12 +20,12 @@ from ansible.executor import module_common
 
 from . import known_hooks
 
-# The program that unpacks a module on its host: from ansible-core 2.19 on, and before.
+# The names of the AnsiballZ wrapper source: in ansible-core 2.19 and later, and in earlier versions.
 _WRAPPERS = ("_ANSIBALLZ_CODE", "ACTIVE_ANSIBALLZ_TEMPLATE")
-# Not earlier: by then it has taken the login's directory off the path, from which root must import nothing.
+# Insert after this line, when the SSH user's directory is no longer on sys.path: root must not import from there.
 _UNPACKED = "\n        sys.path.insert(0, modlib_path)\n"
-# Every module needs basic until it ends, so the collector would search it without success. What the module itself makes
-# is collected as always. PyPy, which Kubespray puts on Flatcar, has no gc.freeze.
+# Every module keeps module_utils.basic until it exits, so gc.freeze saves scanning it. The module's own objects are
+# collected as usual. PyPy, which Kubespray installs on Flatcar, has no gc.freeze.
 _ADDED = """\
         import functools, gc, zipimport  # from the callback k8n.cluster.compiled_modules
         if hasattr(zipimport, '_compile_source'):
@@ -39,7 +39,7 @@ _ADDED = """\
 
 
 def enable() -> None:
-    """Add that to each Python module that this process sends, or one that it forks from now on."""
+    """Patch the module wrapper, in this process and in those that it forks from now on."""
     for name in _WRAPPERS:
         wrapper = getattr(module_common, name, None)
         if isinstance(wrapper, str) and wrapper.count(_UNPACKED) == 1:
@@ -51,7 +51,7 @@ def enable() -> None:
 
 
 def _load_json_profiles() -> None:
-    """From ansible-core 2.19 on each worker would load them, for a module's arguments and for its result."""
+    """Preload the JSON profiles for module arguments and results, which since 2.19 every worker would import."""
     with suppress(ImportError):
         for way in ("c2m", "m2c"):
             import_module(f"ansible.module_utils._internal._json._profiles._module_legacy_{way}")

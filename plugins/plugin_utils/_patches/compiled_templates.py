@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Templates that are compiled once in a run, not again in each task of each host.
+"""Compile each template once per run, instead of in every task of every host.
 
-The callback compiled_templates enables it; see docs/support.md.
+The callback compiled_templates enables this; see docs/support.md.
 """
 
 from __future__ import annotations
@@ -22,29 +22,29 @@ from jinja2 import Environment, nodes
 from . import nested_variables, template_engine
 from .compiled_code import keep, kept, key_of
 
-# Later ones have an engine of their own.
+# ansible-core 2.19 introduced a new template engine, which needs different patches.
 HAS_ENGINE = LooseVersion(__version__) >= LooseVersion("2.19")
 
 
 def enable() -> None:
-    """Let all of Ansible's environments compile once, in this process and in those that it forks from now on."""
+    """Cache compiled templates, in this process and in those that it forks from now on."""
     if HAS_ENGINE:
         template_engine.enable()
         return
-    # A later Ansible has neither.
+    # Imported here, because ansible-core 2.19 and later have neither class.
     from ansible.parsing.yaml.objects import AnsibleUnicode
     from ansible.template import AnsibleEnvironment
 
-    # There is no setting for it: Jinja2 keeps only what comes from a loader, and its extensions cannot come from a
-    # collection, since Ansible makes its first environment before it can find one.
+    # A patch is the only way. Jinja2 caches only templates from a loader, and a collection cannot provide a Jinja2
+    # extension, because Ansible creates its first environment before it can find collections.
     AnsibleEnvironment.compile = compile_once
-    # As for Python's own texts: neither a text nor its place in its file changes.
+    # Like a plain str, the string and its source position are immutable, so they need no copy.
     AnsibleUnicode.__deepcopy__ = lambda self, memo: self
     nested_variables.enable()
 
 
 def compile_once(self: Environment, source: Any, *named: Any, **options: Any) -> Any:
-    """Be Environment.compile, but with the code that any process of this run has made of the same string."""
+    """A replacement for Environment.compile that reuses code compiled by any process of this run."""
     if named or options or not isinstance(source, str):
         return Environment.compile(self, source, *named, **options)
     key = key_of(self, source)
@@ -57,20 +57,23 @@ def compile_once(self: Environment, source: Any, *named: Any, **options: Any) ->
 
 
 def _varies(environment: Environment, source: str) -> bool:
-    """Whether compiling evaluates a filter or a test, as in "{{ '%H:%M' | strftime }}": it may differ next time."""
+    """Return True if compiling may evaluate a filter or test, as in "{{ '%H:%M' | strftime }}".
+
+    The result of such a template may differ next time, so its code must not be cached.
+    """
     found = environment.parse(source).find_all((nodes.Filter, nodes.Test))
     return any(_is_constant(each) for each in found)
 
 
 def _is_constant(node: nodes.Node) -> bool:
-    """Whether Jinja2 may know an expression's value when it compiles; rather yes than no."""
+    """Return True if Jinja2 may evaluate the expression at compile time. Errs towards True."""
     if isinstance(node, nodes.Name):
         return False
     return all(_is_constant(part) for part in _enough(node))
 
 
 def _enough(node: nodes.Node) -> Iterable[nodes.Node]:
-    """The parts of an expression without which its value is not known; with them, it may be."""
+    """Return the subexpressions that must be constant for Jinja2 to fold this expression."""
     if isinstance(node, (nodes.And, nodes.Or)):
         return (node.left,)
     if isinstance(node, nodes.CondExpr):

@@ -103,7 +103,7 @@ def _unload() -> None:
 
 
 class _Found:
-    """The search results of one plugin loader. Workers record the names that they used in a directory."""
+    """Caches the search results of one plugin loader. Workers record the names that they use in a directory."""
 
     def __init__(self, loader: Any, jinja_names: Container[str]) -> None:
         self._loader = loader

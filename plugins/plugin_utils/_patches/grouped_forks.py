@@ -5,11 +5,12 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The workers of a task, forked one right after the other.
+"""Fork the workers of a task back to back.
 
-Each fork makes all memory of the main process read-only, and the system copies each page that it touches next. Ansible
-collects a host's variables between two forks, which touches a thousand pages and more. Here it collects those of all
-hosts for which a worker is free, and then forks. The callback grouped_forks enables it; see docs/support.md.
+Each fork write-protects the main process's memory, and the kernel copies every page that it writes next. Between two
+forks Ansible collects a host's variables, which touches more than a thousand pages. This patch first collects the
+variables for all free worker slots, and then forks. A worker whose fork is deferred is called "held". The callback
+grouped_forks enables this; see docs/support.md.
 """
 
 from __future__ import annotations
@@ -34,24 +35,24 @@ _HOOKS = {
     "ansible.plugins.strategy:StrategyBase._wait_on_pending_results": "self iterator",
     "ansible.executor.process.worker:WorkerProcess.start": "self",
 }
-# A worker that is held where Ansible waits in another way would never start.
+# Attributes that these functions must still use. If Ansible waited in another way, a held worker would never start.
 _USES = {
     _QUEUE: {"_workers", "_cur_worker", "_pending_results", "throttle", "is_alive", "start"},
     f"{_LINEAR}:StrategyModule.run": {"_queue_task", "_wait_on_pending_results"},
 }
-# What Ansible asks about the values of nearly every task.
+# The isinstance checks that Ansible makes on the values of nearly every task.
 _KINDS = tuple(product((bool, dict, list, set, str), (Iterator, Mapping, MappingView, Sequence)))
 
 _enabled = False
-# Where the worker goes that Ansible starts now; None where it is forked at once.
+# The list that receives the next worker that Ansible starts, or None if that worker is forked at once.
 _group: list[WorkerProcess] | None = None
-# Of each play, the workers that have their place in its list and no process yet. An error that ends it drops them.
+# The held workers of each play, which have a slot but no process yet. They are dropped if an error ends the play.
 _held: WeakKeyDictionary[StrategyBase, list[WorkerProcess]] = WeakKeyDictionary()
 _waiting = False
 
 
 def enable() -> None:
-    """Let the strategy linear fork in groups from now on."""
+    """Make the linear strategy fork in groups from now on."""
     global _enabled
     if _enabled or not known_hooks.are_known("grouped_forks", _HOOKS, _USES):
         return
@@ -59,7 +60,7 @@ def enable() -> None:
     StrategyBase._queue_task = _holding(StrategyBase._queue_task)
     StrategyBase._wait_on_pending_results = _forking(StrategyBase._wait_on_pending_results)
     WorkerProcess.start = _unless_held(WorkerProcess.start)
-    # Not in the main process, which would keep its garbage for the whole run.
+    # Freeze only in the child; the main process would otherwise keep its garbage for the whole run.
     os.register_at_fork(after_in_child=gc.freeze)
 
 
@@ -67,7 +68,7 @@ def _holding(queue_task: Callable[..., None]) -> Callable[..., None]:
     def hold(self: Any, host: Any, task: Any, task_vars: Any, play_context: Any) -> None:
         global _group
         may_hold = _may_hold(self, task)
-        # Ansible would search for a place, and take that of a held worker for a free one.
+        # Fork first; otherwise Ansible would search for a free slot and mistake a held worker's slot for one.
         if not (may_hold and _next_is_free(self)):
             _fork(self)
         held = _held.setdefault(self, [])
@@ -106,11 +107,11 @@ def _forking(wait: Callable[..., Any]) -> Callable[..., Any]:
 
 def _may_hold(strategy: Any, task: Any) -> bool:
     return type(strategy).__module__ == _LINEAR and not (
-        # Ansible takes another place than the next.
+        # With throttle, Ansible does not always use the next slot.
         task.throttle
-        # The debugger redoes a task while Ansible waits.
+        # The debugger reruns a task while Ansible is waiting for results.
         or _waiting
-        # What a loop includes runs in the order in which the hosts answer, so the first keeps its head start.
+        # Includes from a loop run in the order in which the hosts finish, so the first host must keep its head start.
         or (isinstance(task, TaskInclude) and (task.loop or task.loop_with))
     )
 
@@ -121,7 +122,8 @@ def _next_is_free(strategy: Any) -> bool:
 
 
 def _fork(strategy: Any) -> None:
-    # For its first "no" Python asks every subclass, whose pages each worker would copy. An import can drop the answers.
+    # Warm the ABC caches. The first negative check visits every subclass, whose pages each worker would copy. An import
+    # can clear these caches.
     for kind, abstract in _KINDS:
         issubclass(kind, abstract)
     for worker in _held.pop(strategy, ()):

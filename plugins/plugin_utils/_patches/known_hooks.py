@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the parts of Ansible that a speed-up works on are still those that it was written for."""
+"""Check that the Ansible internals that a speed-up patches have not changed."""
 
 from __future__ import annotations
 
@@ -20,9 +20,10 @@ from ansible.utils.display import Display
 def are_known(
     callback: str, hooks: Mapping[str, str], uses: Mapping[str, set[str]] | None = None
 ) -> bool:
-    """Whether each function or class takes these parameters; if not, it is said, which Ansible does once in a run.
+    """Return True if every function or class in `hooks` has the expected parameters; otherwise warn.
 
-    uses: attributes that the code of a function must still name.
+    `uses` maps functions to attribute names that their code must still contain. Ansible prints the warning once per
+    run.
     """
     changed = [name for name, parameters in hooks.items() if _parameters(name) != parameters]
     changed = changed or [name for name, used in (uses or {}).items() if not used <= _names(name)]
@@ -32,7 +33,7 @@ def are_known(
 
 
 def say_unknown(callback: str, changed: list[str]) -> None:
-    """Say that the callback does nothing, because these parts of Ansible have changed."""
+    """Warn that the callback is disabled because these Ansible internals have changed."""
     Display().warning(
         f"The callback k8n.cluster.{callback} does not support ansible-core {__version__} and is disabled:"
         f" {', '.join(changed)} changed. The run is slower; its results are the same."

@@ -5,13 +5,12 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""In one reading, ansible-core before 2.19 evaluates each variable once.
+"""Evaluate each variable only once per "reading", on ansible-core before 2.19.
 
-Kubespray's `downloads` leads to the same few versions and tables of checksums hundreds of times, and most tasks that
-download use it in each argument. A reading is the evaluation of a task's arguments and keywords, of a list of
-conditions, or else of one variable: Ansible sets no variable during any of them. Nothing is kept from one reading to
-the next, and nothing that could come out otherwise the second time. The callback compiled_templates enables it; see
-docs/support.md.
+Kubespray's `downloads` refers to the same few versions and checksum tables hundreds of times, and most download tasks
+use it in every argument. A reading is one evaluation of a task's arguments and keywords, of a list of conditions, or of
+a single variable. Ansible sets no variables during a reading. Values are not cached across readings, nor if they could
+differ the second time. The callback compiled_templates enables this; see docs/support.md.
 """
 
 from __future__ import annotations
@@ -32,20 +31,20 @@ _PURE = frozenset({
 
 @dataclass
 class _Reading:
-    """The values so far. doubts counts what may differ from one use to the next, such as a lookup."""
+    """The values cached in one reading. `doubts` counts uses of anything that may vary, such as a lookup."""
 
     variables: object
     values: dict[str, Any] = field(default_factory=dict)
     doubts: int = 0
 
 
-# Ansible's thread for results evaluates templates, too.
+# A ContextVar, because Ansible's results thread also evaluates templates.
 _reading: ContextVar[_Reading | None] = ContextVar("reading", default=None)
 
 
 def enable() -> None:
-    """Do so in this process and in those that it forks from now on."""
-    # A later Ansible loads this file, too, and need not have any of these.
+    """Cache variable values, in this process and in those that it forks from now on."""
+    # Imported here, because newer ansible-core versions load this file too and may lack these names.
     from ansible.playbook.conditional import Conditional
     from ansible.playbook.task import Task
     from ansible.template import AnsibleJ2Vars, JinjaPluginIntercept
@@ -63,7 +62,7 @@ def enable() -> None:
 
 
 def _read(variables: object, evaluate: Callable[..., Any], *given: Any) -> Any:
-    """Call evaluate as one reading, or as part of the one that is under way."""
+    """Call `evaluate` as a new reading, or as part of the current one."""
     token = _reading.set(_reading.get() or _Reading(variables))
     try:
         return evaluate(*given)
@@ -78,9 +77,9 @@ def _once(evaluate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
         if reading is None:
             return _read(variables, evaluate, self, name)
         if name == "vars":
-            # With it a template can change the variables themselves.
+            # Stop caching: through `vars`, a template can modify the variables.
             reading.variables = None
-        # hostvars and some lookups bring other variables of the same names.
+        # hostvars and some lookups use a different set of variables with the same names.
         is_same = variables is reading.variables and name not in of_template
         if is_same and name in reading.values:
             return _copy(reading.values[name])
@@ -89,7 +88,7 @@ def _once(evaluate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
         if name not in variables and name not in of_template:
             if name == "lookup":
                 return partial(_look_up, reading, value)
-            # A function: query(), now().
+            # The name is a global function, such as query() or now().
             reading.doubts += 1
         elif is_same and reading.doubts == before:
             with suppress(TypeError):
@@ -100,7 +99,10 @@ def _once(evaluate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
 
 
 def _look_up(reading: _Reading, lookup: Callable[..., Any], /, *given: Any, **options: Any) -> Any:
-    """lookup('vars', ...), which `downloads` has, raises only the doubts of the variable that it reads."""
+    """Call a lookup and mark the value as uncacheable.
+
+    The exception is lookup('vars', ...), which `downloads` uses: it is as cacheable as the variable that it reads.
+    """
     if given[:1] != ("vars",):
         reading.doubts += 1
     return lookup(*given, **options)
@@ -117,19 +119,19 @@ def _noted(find: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
 
 
 def _is_pure(loader: Any, name: str) -> bool:
-    """A plugin beside the playbook or in a role can take over the name of a pure one."""
+    """Return True for a known pure filter or test, unless a plugin in a role or next to the playbook overrides it."""
     plugin = loader._cached_non_collection_wrappers.get(name)
     return name in _PURE and (plugin is None or plugin.ansible_name.startswith("ansible.builtin."))
 
 
 def _copy(value: Any) -> Any:
-    """A template may change the list that it gets. Raises TypeError for what is no plain data.
+    """Deep-copy plain data, since a template may modify a list. Raises TypeError for any other type.
 
-    copy.deepcopy() would make each of Ansible's strings anew, which takes longer than to evaluate it.
+    copy.deepcopy() would recreate each of Ansible's strings, which is slower than evaluating the variable.
     """
     if value is None or isinstance(value, (str, int, float)):
         return value
-    # A subclass would lose what it is in the copy.
+    # Compare exact types, because the copy of a subclass would lose its type.
     kind = type(value)
     if kind is dict:
         return {key: _copy(each) for key, each in value.items()}

@@ -5,11 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The template engine of ansible-core 2.19 and later, without the work that it repeats.
+"""Remove repeated work from the template engine of ansible-core 2.19 and later.
 
-It compiles conditions as expressions, wraps all variables of a host for each template that it evaluates, and copies
-them all where a filter copies its arguments, and each text of a role's files for each role that depends on it. The
-callback compiled_templates enables it; see docs/support.md.
+The engine recompiles conditions as expressions, wraps all of a host's variables for each template, copies all variables
+when a filter copies its arguments, and copies every string of a role for each role that depends on it. The callback
+compiled_templates enables this; see docs/support.md.
 """
 
 from __future__ import annotations
@@ -38,16 +38,17 @@ _HOOKS = {
     "ansible.module_utils._internal._datatag:_AnsibleTaggedStr.__reduce__": "self",
     "ansible.module_utils._internal._stack:caller_frame": "",
 }
-# Fewer cost little. And they may be those that a template sets itself, which change while it is evaluated.
+# Wrap lazily only from this many variables. Smaller mappings are cheap, and may be a template's own locals, which
+# change while it runs.
 _MANY = 200
 
 _enabled = False
-# The expression that is being compiled: Jinja2 compiles what it has parsed, not its text.
+# The source of the expression being compiled, since Jinja2 passes only the parsed tree to compile().
 _expression: ContextVar[str | None] = ContextVar("expression", default=None)
 
 
 def enable() -> None:
-    """Let the engine do each of these once, in this process and in those that it forks from now on."""
+    """Patch the engine, in this process and in those that it forks from now on."""
     global _enabled
     if _enabled or not known_hooks.are_known("compiled_templates", _HOOKS):
         return
@@ -63,18 +64,18 @@ def enable() -> None:
     layers = _jinja_bits._flatten_and_lazify_vars
     _jinja_bits._flatten_and_lazify_vars = _as_asked(layers, _lazy_containers)
     _stack.caller_frame = _caller_frame
-    # As for Python's own texts: neither a text nor its tags can change.
+    # Like a plain str, a tagged string is immutable, so it needs no copy.
     _AnsibleTaggedStr.__deepcopy__ = lambda self, memo: self
     if not hasattr(_engine.TemplateEngine, "__deepcopy__"):
-        # A list whose templates are not evaluated yet has its engine, and that has all variables. They do not change
-        # while a filter works on a copy of the list: the copy needs another engine, but no other variables.
+        # A lazily templated list references its engine, which references all variables. They do not change while a
+        # filter works on a copy of the list, so a shallow copy of the engine is enough.
         _engine.TemplateEngine.__deepcopy__ = lambda self, memo: copy.copy(self)
 
 
 def _caller_frame() -> inspect.FrameInfo | None:
-    """Who warns, without the lines of source, which Ansible does not use.
+    """A faster caller_frame(), which omits the source lines that Ansible does not use.
 
-    It asks for each deprecation, even one that it hides, and inspect.stack() searches the files of all loaded modules.
+    Ansible calls it for every deprecation, even a hidden one, and inspect.stack() searches the files of all modules.
     """
     frame = inspect.currentframe()
     while frame and (frame := frame.f_back):
@@ -91,7 +92,8 @@ def _templates_once(compile_: Callable[..., Any], context: Any) -> Callable[...,
         text = _expression.get() if isinstance(source, nodes.Template) else source
         if named or options or text is None or self._debuggable_template_source:
             return compile_(self, source, *named, **options)
-        # Nothing is evaluated while this engine compiles: it has no optimizer, and its finalize wants a context.
+        # Always safe to cache: this engine has no optimizer and its finalize needs a context, so compiling evaluates
+        # nothing.
         key = _key(self, text, context, is_expression=text is not source)
         code = kept(self, key)
         if code is None:
@@ -123,14 +125,14 @@ def _key(environment: Environment, text: str, context: Any, *, is_expression: bo
 
 
 class _Asked(Mapping[str, Any]):
-    """Variables for one template, of which only those are wrapped that it asks for.
+    """The variables for one template, each wrapped only when the template reads it.
 
-    A worker that touches all of them also copies each page of memory in which one lies: that costs it more than a
-    task that is skipped.
+    Touching all variables makes a forked worker copy every memory page that holds one, which costs more than a skipped
+    task.
     """
 
     def __init__(self, variables: dict[str, Any], wrapped: dict[str, Any], wrapper: Any) -> None:
-        """wrapped is an empty one of Ansible's dicts, which evaluate a value that is in such a wrapper."""
+        """`wrapped` is an empty lazy dict of Ansible's, which templates any value that is stored in a `wrapper`."""
         self._variables, self._wrapped, self._wrapper = variables, wrapped, wrapper
 
     def __getitem__(self, name: str) -> Any:
@@ -150,10 +152,10 @@ class _Asked(Mapping[str, Any]):
 
 def _as_asked(layers: Callable[..., Any], containers: Any) -> Callable[..., Any]:
     def layers_as_asked(mapping: Mapping[str, Any]) -> Iterable[Mapping[str, Any]]:
-        # Those of a template that includes or imports another one.
+        # Already wrapped: these are the variables of a template that includes or imports another.
         if isinstance(mapping, _Asked):
             return (mapping,)
-        # Not one of Ansible's own kinds of dict.
+        # Only a plain dict, not one of Ansible's subclasses.
         if mapping.__class__ is dict and len(mapping) >= _MANY:
             wrapped = containers._AnsibleLazyTemplateMixin._try_create({})
             return (_Asked(mapping, wrapped, containers._LazyValue),)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The command line of this run as one would type it again, without its secrets."""
+"""Reconstruct the command line of this run for display, with its secrets hidden."""
 
 from __future__ import annotations
 
@@ -22,16 +22,16 @@ import yaml
 from .._text.outside import OutsideError, bounded
 from .._text.secrets import HIDDEN, in_name, without_url_secrets
 
-# What the shell, or a pipe, had ready for that one run.
+# Paths that exist only for one run: process substitutions and standard input.
 _ONCE = re.compile(r"(?:^|[=@])(?:/dev/(?:fd/\d+|stdin)|/proc/(?:self|\d+)/fd/\d+)$")
-# A word of -e: quotes hold blanks together, wherever in it they stand.
+# One word of an -e argument. Quotes anywhere in the word protect spaces.
 _WORD = re.compile(r"""(?:"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[^\s"'])+""")
 _NAME = re.compile(r"[\w.-]+")
-# What may tell a name from its value within a text.
+# A separator that may stand between a name and its value inside a string.
 _NESTED = re.compile(r"=|:(?!//)")
 
 
-# In the child run of up: the command of its parent, which a person has typed.
+# Set in the child run of `up`: the parent's command, which is the one that the user typed.
 TYPED = "K8N_TYPED_COMMAND"
 # Set in the child runs of apply, which prints how to resume itself.
 STEP = "K8N_APPLY_STEP"
@@ -42,9 +42,9 @@ GENERATED = "k8n-child-"
 
 
 def typed(argv: Sequence[str], environment: MutableMapping[str, str]) -> tuple[list[str], bool]:
-    """What a person types to have this run again, and whether that is the command of another run, which ends in this.
+    """Return the command that repeats this run, and whether it is a parent run's command instead of `argv`.
 
-    What this process starts is not told.
+    The variable is removed from `environment`, so that child processes do not inherit it.
     """
     try:
         words = json.loads(environment.pop(TYPED, ""))
@@ -56,7 +56,7 @@ def typed(argv: Sequence[str], environment: MutableMapping[str, str]) -> tuple[l
 
 
 def masked(argv: Sequence[str]) -> tuple[str, bool]:
-    """The command, and whether a value that looks secret was left out of it."""
+    """Return the command as a string, and whether a value that looks like a secret was hidden."""
     program, *arguments = argv
     words = _program(program)
     hidden = False
@@ -70,12 +70,12 @@ def masked(argv: Sequence[str]) -> tuple[str, bool]:
 
 
 def only_once(argv: Sequence[str]) -> list[str]:
-    """Those arguments that name what is gone after the run: a pipe such as <(...), standard input."""
+    """Return the arguments that cannot be reused after the run, such as <(...) or standard input."""
     return [word for word in argv[1:] if _ONCE.search(word)]
 
 
 def _program(program: str) -> list[str]:
-    """As it was typed, if that is what the shell finds."""
+    """Return the words that start the program: just its name if PATH resolves to the same file."""
     name = os.path.basename(program)
     if name == "__main__.py":
         # python -m ansible playbook
@@ -101,33 +101,33 @@ def _argument(before: str, word: str) -> str:
 
 
 def _takes_variables(option: str) -> bool:
-    """-e, -be, --extra-vars, or a beginning of it that argparse understands."""
+    """Return True for -e, a cluster such as -be, or --extra-vars and its abbreviations."""
     if option.startswith("--"):
         return len(option) > 3 and "--extra-vars".startswith(option)
     return re.fullmatch(r"-[A-Za-z]*e", option) is not None
 
 
 def _variables(value: str) -> str:
-    """An argument of -e without its secrets, told apart as Ansible tells them: a file, YAML, or pairs."""
+    """Hide the secrets in an -e argument, which Ansible parses as a file, as YAML or as key=value pairs."""
     if value.startswith("@"):
         return value
     if value.lstrip().startswith(("{", "[")):
         return _yaml(value)
     try:
-        # A pair is a word as a shell has one: quotes may stand anywhere in it.
+        # Pairs are split like shell words, so quotes may appear anywhere.
         words = _WORD.findall(value)
         pairs = [_pair(word) for word in words]
     except ValueError:
         pairs = []
     if not pairs or _WORD.sub("", value).strip():
-        # Where a secret would end is not known.
+        # The argument cannot be parsed, so hide all of it if it mentions a secret.
         return HIDDEN if in_name(value) else value
     shown = iter(pairs)
     return _WORD.sub(lambda _word: next(shown), value)
 
 
 def _pair(word: str) -> str:
-    """A pair without its secret; raises ValueError for what is none: it may be the rest of one, with a secret in it."""
+    """Hide the secret in a key=value pair. Raises ValueError for any other word, which may be part of a secret."""
     name, equals, value = word.partition("=")
     if not equals or not _NAME.fullmatch(name):
         raise ValueError
@@ -135,14 +135,14 @@ def _pair(word: str) -> str:
         return f"{name}={HIDDEN}"
     bare = value[1:-1] if value[:1] in ("'", '"') and value[-1:] == value[:1] else value
     shown = _yaml(bare) if bare.lstrip().startswith(("{", "[")) else bare
-    # One that is not YAML may still name a secret, such as in a "b=c" within quotes.
+    # A value that is not YAML may still contain a secret, such as a quoted "password=x".
     if shown == bare and _NESTED.search(bare) and in_name(bare):
         shown = HIDDEN
     return word if shown == bare else f"{name}={shlex.quote(shown)}"
 
 
 def _yaml(value: str) -> str:
-    """A dictionary or list, in YAML or JSON, without its secrets; HIDDEN where it cannot be read."""
+    """Hide the secrets in a YAML or JSON dictionary or list. Return HIDDEN if it cannot be parsed."""
     try:
         data = yaml.safe_load(value)
         bounded(data)
@@ -160,7 +160,7 @@ def _without_secrets(data: object) -> object:
         }
     if isinstance(data, list):
         return [_without_secrets(value) for value in data]
-    # A text that is a list of pairs itself, or more YAML: nothing of it is shown where it names a secret.
+    # A string may itself contain pairs or YAML. Hide all of it if it mentions a secret.
     if isinstance(data, str) and _NESTED.search(data) and in_name(data):
         return HIDDEN
     return data

@@ -5,22 +5,21 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How many tasks there are to come, and how many of them are done."""
+"""Count the total and the finished tasks of a playbook."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-# Of a task's action: it is done by Ansible's strategy itself and never starts as a task.
+# Meta actions are handled by Ansible's strategy, and never start as tasks.
 META = frozenset(("meta", "ansible.builtin.meta", "ansible.legacy.meta"))
 
 
 def tasks_of(play: Any) -> Iterator[Any]:
-    """The tasks that Ansible would start in a play, as far as they are known before it runs.
+    """Yield the tasks of a play that are known before it runs.
 
-    Not among them: handlers, rescue tasks, and what is included while the play runs. A role that two others depend on
-    runs once.
+    This excludes handlers, rescue tasks and dynamic includes. A role that several others depend on counts once.
     """
     seen: set[int] = set()
     for block in play.pre_tasks:
@@ -52,51 +51,50 @@ def _block(item: Any) -> Iterator[Any]:
 
 
 def chosen(task: Any, only: list[str], skip: list[str]) -> bool:
-    """Whether --tags and --skip-tags leave a task in."""
+    """Return True if --tags and --skip-tags select the task."""
     if not skip and list(only) == ["all"]:
-        # Ansible's own answer, without asking each task.
+        # A fast path with the same result as evaluate_tags().
         return "never" not in task.tags
     try:
         return bool(task.evaluate_tags(only, skip, {}))
-    except Exception:  # its tags are templates, whose variables are not known yet
+    except Exception:  # the tags are templates whose variables are not known yet
         return True
 
 
 class Count:
-    """The position in a playbook.
+    """The position in a playbook, in tasks.
 
-    A play that ended counts as done with all its tasks, whether or not each had a host to run on. A task that was not
-    known beforehand joins what is known when it starts.
+    All tasks of a finished play count as done, even if they had no host. A task that was not known in advance is added
+    to the total when it starts.
     """
 
     def __init__(self, plays: Sequence[tuple[str, frozenset[str]]]) -> None:
-        """plays: each play's identity and those of its tasks."""
+        """`plays` holds the id of each play with the ids of its tasks."""
         self._known = plays
         self._index = {identity: index for index, (identity, _tasks) in enumerate(plays)}
         self._current = -1
         self._ended = 0
         self._started: set[str] = set()
-        # By the place of each play that had a task: what it ran on top of its tasks, which are includes and the
-        # further batches of its hosts.
+        # The extra tasks that each play has run, by play index: dynamic includes and further `serial` batches.
         self.more: dict[int, int] = {}
-        # The same, as it is likely to be in the end.
+        # The expected final values of `more`.
         self.likely: Mapping[int, int] = {}
-        # The tasks of the other runs of this operation so far.
+        # The number of tasks that other runs of this operation have done so far.
         self.others = 0
 
     def play_started(self, identity: str) -> None:
-        """A play starts, or another batch of hosts (serial) of the same one."""
+        """Record the start of a play, or of its next `serial` batch."""
         index = self._index[identity]
         if index == self._current:
             self.more[index] = self.more.get(index, 0) + len(self._known[index][1])
         self._current = index
         self._started = set()
-        # Plays that Ansible left out are over, too.
+        # Plays that Ansible skipped also count as finished.
         self._ended = sum(len(tasks) for _identity, tasks in self._known[:index])
         self._ended += sum(self.more.values())
 
     def task_started(self, identity: str) -> bool:
-        """A task starts, on one host or on all; False if it has started on another one before."""
+        """Record the start of a task. Return False if it has already started on another host."""
         if identity in self._started:
             return False
         self._started.add(identity)
@@ -106,22 +104,22 @@ class Count:
 
     @property
     def play(self) -> int:
-        """The number of the play at work, from 1 on."""
+        """The number of the current play, starting at 1."""
         return self._current + 1
 
     @property
     def plays(self) -> int:
-        """How many plays there are."""
+        """The number of plays."""
         return len(self._known)
 
     @property
     def done(self) -> int:
-        """The tasks that have started, and those of plays that have ended."""
+        """The number of tasks that have started or belong to finished plays."""
         return self.others + self._ended + len(self._started)
 
     @property
     def total(self) -> int:
-        """The tasks there will be: those known by now, and what the plays from this one on are likely to add."""
+        """The estimated total: the tasks known so far, plus those that the remaining plays are likely to add."""
         known = sum(len(tasks) for _identity, tasks in self._known) + sum(self.more.values())
         return (
             self.others

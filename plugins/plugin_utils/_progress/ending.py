@@ -32,25 +32,28 @@ from . import command, journal, resume
 # A text and its kind, as summary.closing returns them.
 Part = tuple[str, str]
 COLORS = {"good": C.COLOR_OK, "bad": C.COLOR_ERROR, "interrupted": C.COLOR_WARN}
-# The part that is printed only if no task leaves another.
+# The kind of the fallback part, which is printed only if no task adds another.
 _UNEXPLAINED = "unexplained"
 # Ansible imports action plugins in its main process, and the workers inherit this. A worker has no exit handlers.
 _MAIN_PID = None if multiprocessing.parent_process() else os.getpid()
 
 
 def postpone() -> None:
-    """From now on, closing lines wait for the recap. Other callbacks may print none, or be read by a program."""
+    """Defer closing lines until after the recap.
+
+    Only with the default callback: others may print no recap, or be parsed by a program.
+    """
     if _MAIN_PID and C.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default"):
         _write(journal.own(), [("\nup did not finish.", _UNEXPLAINED)])
 
 
 def is_postponed(run: Path | None) -> bool:
-    """run is the journal of a run."""
+    """Return True if the run with this journal file defers its closing lines."""
     return run is not None and _read(run) is not None
 
 
 def add(parts: Sequence[Part], run: Path | None = None) -> bool:
-    """Whether they will be printed at the end. run is the journal of the run that prints them."""
+    """Queue parts for the end of the run with the journal `run`, by default this one. Return True on success."""
     run = run or journal.own()
     before = _read(run)
     return before is not None and _write(
@@ -59,7 +62,7 @@ def add(parts: Sequence[Part], run: Path | None = None) -> bool:
 
 
 def add_failure(cause: str, message: str) -> bool:
-    """Like add, for a failed task. The summary of a failed child run says more, so it stands alone."""
+    """Like add(), for a failed task. Adds nothing if a failed child run has already left its fuller summary."""
     if any(kind == "bad" for _text, kind in _read(journal.own()) or ()):
         return True
     text = "\n".join(filter(None, (cause.strip("\n"), message)))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A failure as a person reads it: who, which task, where it is written, what the module said, what that means."""
+"""Format a failure for the user: the host, the task and its location, the module's output and an explanation."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from .causes.model import Known
 from .known import explain
 
 INDENT = " " * 8
-# What a module says in these, in this order; the rest of its result is in the log.
+# The result keys to show, in this order. The rest of the result is in the log.
 _LABELLED = (
     "assertion",
     "response",
@@ -37,9 +37,9 @@ _LABELLED = (
     "module_stdout",
     "cmd",
 )
-# What core 2.19 and later say where tracebacks are off.
+# The placeholder that ansible-core 2.19 and later use if tracebacks are disabled.
 _NO_TRACEBACK = "(traceback unavailable)"
-# What says only that a failure is one.
+# Generic messages that add no information.
 _HEADINGS = frozenset(("Task failed.", "Module failed."))
 _SHORT = frozenset(("cmd", "rc"))
 _HIDDEN = frozenset(
@@ -53,7 +53,7 @@ _HIDDEN = frozenset(
 
 @dataclass(frozen=True)
 class Failure:
-    """One host's failure of one task, or of one item of its loop. said is what the module reported, line by line."""
+    """One host's failure of a task or a loop item. `said` holds the lines that the module reported."""
 
     host: str
     task: str
@@ -64,12 +64,12 @@ class Failure:
 
     @property
     def known(self) -> tuple[Known, ...]:
-        """What it means, where the tables know it."""
+        """The known causes that match this failure."""
         return explain("\n".join(self.said), self.task, self.path)
 
 
 def causes(error: Any) -> list[str]:
-    """The messages of an error as core 2.19 and later keep it beside a result: that of the failure and those of why."""
+    """Return the chain of messages in the error that ansible-core 2.19 and later attach to a result."""
     messages = []
     event = getattr(error, "event", None)
     while event is not None:
@@ -79,9 +79,9 @@ def causes(error: Any) -> list[str]:
 
 
 def said(result: Mapping[str, Any], why: Sequence[str] = ()) -> tuple[str, ...]:
-    """What the module reported, in full, and why where that is not in it.
+    """Return the module's full output as lines, plus the messages in `why` that it does not already contain.
 
-    A result that no_log censored says only that it is.
+    For a result censored by no_log, return only the notice.
     """
     if "censored" in result:
         return (printable(str(result["censored"])),)
@@ -118,7 +118,7 @@ def _text(value: Any) -> str:
 
 
 def full(kind: str, failure: Failure) -> list[str]:
-    """All of it, as lines."""
+    """Return the complete report of a failure, as lines."""
     lines = [f"{kind}  {failure.host}  {failure.task}"]
     if failure.item:
         lines.append(f"{INDENT}item: {failure.item}")
@@ -131,7 +131,7 @@ def full(kind: str, failure: Failure) -> list[str]:
 
 
 def means(known: Known, columns: int) -> list[str]:
-    """What it means and what fixes it, in lines of that width."""
+    """Return the explanation and fix of a known cause, wrapped to `columns`."""
     fix = Fix(known.fix)
     return [
         *wrapped(f"means: {known.meaning}", columns, INDENT),
@@ -141,7 +141,7 @@ def means(known: Known, columns: int) -> list[str]:
 
 
 def cause(kind: str, failure: Failure) -> str:
-    """For the summary: the explanation if there is one, else the task's output. It starts as full() does."""
+    """Return the text for the summary: the first line of full(), then the explanation or else the task's output."""
     known = [each for each in failure.known if not each.normal][:1]
     explained = [line for each in known for line in (each.meaning, str(each.fix))]
     # Quoted, so that a host's output cannot pose as the command of a fix.
@@ -150,13 +150,13 @@ def cause(kind: str, failure: Failure) -> str:
 
 
 def same(kind: str, failure: Failure) -> str:
-    """The line of a further host that failed in the same way."""
+    """Return the one-line report for another host that failed in the same way."""
     item = f" (item: {failure.item})" if failure.item else ""
     return f"{kind}  {failure.host}  same error{item}"
 
 
 def ignored(failures: list[Failure]) -> str:
-    """One line for all hosts whose failure of one task the playbook ignores."""
+    """Return one line for all hosts on which a task failed with the error ignored."""
     first = failures[0]
     hosts = some(sorted({failure.host for failure in failures}))
     known = first.known

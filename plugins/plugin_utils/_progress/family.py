@@ -23,7 +23,7 @@ from .state import State
 
 
 class Family:
-    """This run's place in its operation."""
+    """This run's link to the parent and child runs of its operation."""
 
     def __init__(self) -> None:
         self._parent = journal.of_parent()
@@ -35,7 +35,7 @@ class Family:
         self.summary_waits = self.prints_summary and ending.is_postponed(self._parent)
 
     def hand_over(self, summary: Sequence[ending.Part]) -> bool:
-        """Whether the parent run will print it, after its recap."""
+        """Pass the summary to the parent run. Return True if the parent will print it after its recap."""
         return self.summary_waits and ending.add(summary, self._parent)
 
     def start(self, state: State, count: Count) -> None:
@@ -48,7 +48,7 @@ class Family:
         )
 
     def after_children(self, state: State, count: Count) -> Operation:
-        """Add their totals to those of this run."""
+        """Add the totals of the finished child runs to those of this run, and return them."""
         state.has_running_children = False
         children = Operation.read(journal.own())
         count.others += max(0, children.tasks - count.done)

@@ -5,15 +5,15 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How many tasks Kubespray's plays include while they run, on top of those that are known before.
+"""Estimates of how many tasks Kubespray's plays include dynamically.
 
-Most are loops over what there is to download, which depend on variables and facts: only a run tells. These are the
-numbers of Kubespray v2.31.0 with containerd and flannel, for users who have no run of their own.
+Most come from loops over the downloads, which depend on variables and facts. These numbers are for Kubespray v2.31.0
+with containerd and flannel, and are used until the user has a recorded run.
 """
 
 from __future__ import annotations
 
-# In its source: 79 for the container engine, 12 for each file and 26 for each image that is downloaded.
+# Counted in Kubespray's source: 79 tasks for the container engine, 12 per downloaded file and 26 per image.
 INCLUDED = {
     # As seen in a first installation of three hosts.
     "Bootstrap hosts for Ansible": 6,

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the tasks and child runs of an operation tell its progress callback, through Ansible's temporary directory.
+"""Files in Ansible's temporary directory through which tasks and child runs inform the progress callback.
 
-All of it is for display only, so a file that cannot be read or written never fails a run.
+The data is for display only, so a file that cannot be read or written never fails a run.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ class Operation:
     tasks: int = 0
     hosts: list[str] = field(default_factory=list)
     changed: dict[str, int] = field(default_factory=dict)
-    # Of the first child run that failed.
+    # The cause of the first failure in a child run.
     cause: str = ""
     # The text of cluster_summary.
     summary: str = ""
@@ -62,7 +62,7 @@ def own() -> Path:
 
 
 def of_parent() -> Path | None:
-    """Commands that this run starts do not inherit it."""
+    """Return the parent run's journal, and remove its variable so that child processes do not inherit it."""
     return Path(name) if (name := os.environ.pop(PARENT, "")) else None
 
 
@@ -73,7 +73,7 @@ def log(text: str) -> None:
 
 
 def note_cause(text: str) -> None:
-    """Why the next failure in this play happens, with the fix."""
+    """Record the cause and fix of the next failure in this play."""
     with suppress(OSError):
         own().with_suffix(".cause").write_text(
             masked(printable(text)).strip(), encoding="utf-8", errors="replace"

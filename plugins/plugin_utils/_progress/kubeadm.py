@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What kubeadm's own preflight refuses, by the names that it prints: one table.
+"""Explanations and fixes for kubeadm's preflight errors, keyed by the check names that it prints.
 
-The names are those of Kubernetes 1.35: cmd/kubeadm/app/preflight/checks.go, and of an upgrade
+The names are from Kubernetes 1.35: cmd/kubeadm/app/preflight/checks.go, and for upgrades
 cmd/kubeadm/app/phases/upgrade/{health,preflight}.go.
 """
 
@@ -25,15 +25,16 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 
 from .causes.model import BECOME, playbook
 
-# As RunChecks prints them. A name is shown, so it is no more than a name can be.
+# The line format of kubeadm's RunChecks. The name is shown to the user, so its characters and length are restricted.
 _LINE = re.compile(
     r"^\s*(?:\w+: )?\[ERROR (?P<name>[A-Za-z][\w.-]{0,99})\]:(?P<text>.{0,2000})", re.MULTILINE
 )
 _PREFLIGHT = "[preflight]"
-# A host may print as many as it likes.
+# The most errors to explain, since a host can print any number of them.
 _MOST = 12
 
-# Without it kubeadm empties /var/lib/etcd below a member that Kubespray runs, which nobody notices until that restarts.
+# Without this option, kubeadm reset empties /var/lib/etcd under a running member, which goes unnoticed until it
+# restarts.
 KEEP_ETCD = "--skip-phases=remove-etcd-member"
 _RESET = on_host(
     f"/usr/local/bin/kubeadm reset -f {KEEP_ETCD} --cert-dir /etc/kubernetes/ssl",
@@ -59,10 +60,10 @@ _IGNORE = "set kubeadm_ignore_preflight_errors: [{name}]"
 
 
 class Refusal(NamedTuple):
-    """One check of kubeadm's: its name as a regular expression, what it means that it refuses, and the cure.
+    """A kubeadm preflight error: a regular expression for the check's name, an explanation and a fix.
 
-    text, if it is not empty, is what must be found in what the check says. {name} is the name that was printed, {rest}
-    what it has behind its first part.
+    `text`, if set, is a pattern that the error message must contain. In `meaning` and `fix`, {name} is the printed name
+    and {rest} is its part after the first hyphen.
     """
 
     name: str
@@ -71,7 +72,7 @@ class Refusal(NamedTuple):
     text: str = ""
 
 
-# From the special to the general.
+# The first match wins, so specific entries come before general ones.
 REFUSALS = (
     Refusal(
         r"SystemVerification",
@@ -285,7 +286,7 @@ REFUSALS = (
         ),
     ),
 )
-# Of a check that is none of the table, as a later Kubernetes may have it.
+# The fallback for checks that are not in the table, such as those of a newer Kubernetes.
 _UNKNOWN = (
     "See kubeadm's message above.",
     f"Correct the reported problem. If it is safe to ignore, {_IGNORE}.",
@@ -293,7 +294,7 @@ _UNKNOWN = (
 
 
 def refused(message: str) -> list[tuple[str, str]]:
-    """Of each check that kubeadm's preflight has failed, once, what it means and the cure; none without such lines."""
+    """Return (explanation, fix) for each distinct kubeadm preflight error in `message`."""
     if _PREFLIGHT not in message:
         return []
     found = list(dict.fromkeys(_explained(message)))

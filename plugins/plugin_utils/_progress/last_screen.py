@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Fit the cause of a failure into what the summary leaves of a 24 by 80 terminal."""
+"""Fit the cause of a failure into the rows that the summary leaves free on an 80x24 terminal."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ _REST = "  The rest, with the fix, is above and in the log."
 
 
 def rows(lines: Iterable[str]) -> int:
-    """Including those into which the terminal wraps long lines."""
+    """Count the terminal rows that these lines occupy, including wrapped ones."""
     return sum(max(1, -(-width(line) // COLUMNS)) for line in lines)
 
 
 def cause(text: str, free: int, recent: Sequence[str] = ()) -> list[str]:
-    """At most free rows; none if the cause is still visible among the recent lines.
+    """Format the cause in at most `free` rows, or return [] if it is still visible among the `recent` lines.
 
     Commands are shown with the whole fix or not at all, because the omitted part may be a warning.
     """

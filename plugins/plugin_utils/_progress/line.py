@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The one line that lives at the bottom of the terminal, and the one that a pipe gets now and then."""
+"""Format the status line: live at the bottom of a terminal, or periodic in a pipe."""
 
 from __future__ import annotations
 
@@ -13,23 +13,23 @@ from .._text.lines import clip, duration, short, width
 from .count import Count
 from .state import State
 
-# What a play's name may take of the room that is left for play and task.
+# The share of the space for play and task that the play's name may take.
 _PLAY_SHARE = 0.4
 
 
 def position(count: Count) -> str:
-    """Done and total."""
+    """Return "done/total"."""
     return f"{count.done}/{count.total}"
 
 
 def times(state: State, rest: float | None) -> str:
-    """Elapsed, and the estimated rest in seconds where an earlier run tells."""
+    """Return the elapsed time, and the estimated remaining time if `rest` (in seconds) is known."""
     elapsed = duration(state.seconds_before + state.elapsed)
     return elapsed if rest is None else f"{elapsed} ~{duration(rest)} left"
 
 
 def hosts(state: State) -> str:
-    """Who is at work and how many wait; a single host is named."""
+    """Return the numbers of busy and waiting hosts. A single busy host is shown by name."""
     busy, waiting = state.busy(), state.waiting()
     parts = []
     if len(busy) == 1:
@@ -42,7 +42,7 @@ def hosts(state: State) -> str:
 
 
 def live(count: Count, state: State, rest: float | None, columns: int) -> str:
-    """The line for a terminal of that width. One column stays free, or some terminals would wrap."""
+    """Return the status line for a terminal. The last column stays empty, because some terminals would wrap."""
     room = columns - 1
     fixed = " | ".join(
         part for part in (position(count), times(state, rest), hosts(state), state.retry) if part
@@ -59,6 +59,6 @@ def live(count: Count, state: State, rest: float | None, columns: int) -> str:
 
 
 def plain(count: Count, state: State, rest: float | None) -> str:
-    """The same for a file: as long as it needs to be."""
+    """Return the status line for a pipe or file, without a width limit."""
     parts = (position(count), times(state, rest), hosts(state), state.retry, short(state.task))
     return " | ".join(part for part in parts if part)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The full log of a run: one file, as Ansible's default callback would have printed it."""
+"""The full log of a run, in the format of Ansible's default callback."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _STARS = 79
 
 
 def folder(wanted: str | None, config_file: str | None) -> list[Path]:
-    """Where the logs may go, best first: the option; else beside the ansible.cfg in effect; else in this folder."""
+    """Return the candidate log directories: `wanted` if set, else logs/ next to ansible.cfg, then ./logs."""
     if wanted:
         return [Path(wanted)]
     here = [Path(config_file).parent / "logs"] if config_file else []
@@ -32,9 +32,9 @@ def folder(wanted: str | None, config_file: str | None) -> list[Path]:
 
 
 def open_log(folders: list[Path], playbook: str, now: float) -> tuple[Path, TextIO]:
-    """A new file in the first folder that can be written to; OSError of the last one where none can.
+    """Create a log file in the first writable directory. Raises the last OSError if there is none.
 
-    The folder is made with mode 0700, the file with 0600: task results can hold what is nobody else's business.
+    The directory gets mode 0700 and the file 0600, because task results can contain secrets.
     """
     stem = re.sub(r"[^\w.-]+", "_", Path(playbook).stem) or "playbook"
     name = f"{time.strftime('%Y-%m-%dT%H-%M-%S', time.localtime(now))}-{stem}"
@@ -49,7 +49,7 @@ def open_log(folders: list[Path], playbook: str, now: float) -> tuple[Path, Text
 
 
 def reopen(path: Path) -> tuple[Path, TextIO]:
-    """The log of the parent run. Raises OSError."""
+    """Open the parent run's log for appending. Raises OSError."""
     return path, os.fdopen(
         os.open(path, os.O_WRONLY | os.O_APPEND), "w", encoding="utf-8", errors="replace"
     )
@@ -61,20 +61,20 @@ def _new_file(path: Path, name: str) -> tuple[Path, TextIO]:
         try:
             handle = os.open(file, os.O_WRONLY | os.O_APPEND | os.O_CREAT | os.O_EXCL, 0o600)
         except FileExistsError:
-            continue  # another run of this second
+            continue  # another run started in the same second
         return file, os.fdopen(handle, "w", encoding="utf-8", errors="replace")
     raise FileExistsError(f"{path / name} already has a thousand numbered copies")
 
 
 class Log:
-    """A file, or none; it stops by itself, with one message, when it cannot be written to any more."""
+    """An optional log file. After a write error it reports the error once and stops logging."""
 
     def __init__(self, stream: TextIO | None, on_error: Callable[[str], None]) -> None:
         self._stream = stream
         self._on_error = on_error
 
     def write(self, text: str) -> None:
-        """Add a text and a line break."""
+        """Append the text and a newline, with secrets masked."""
         if self._stream:
             try:
                 self._stream.write(f"{masked(text)}\n")
@@ -82,7 +82,7 @@ class Log:
                 self._stop(exc)
 
     def flush(self) -> None:
-        """Bring what was written so far to the disk's cache, where another program sees it."""
+        """Flush the buffer, so that other programs see the text."""
         if self._stream:
             try:
                 self._stream.flush()
@@ -90,7 +90,6 @@ class Log:
                 self._stop(exc)
 
     def close(self) -> None:
-        """The end."""
         self.flush()
         if self._stream:
             self._stream.close()
@@ -102,10 +101,10 @@ class Log:
 
 
 class LogDisplay:
-    """What Ansible's default callback takes for its Display: it prints into the log.
+    """A replacement Display that makes Ansible's default callback write to the log.
 
-    Warnings and deprecations go on to the real Display, which shows each once. While echo is set, what goes to the log
-    is shown as well.
+    Warnings and deprecations are passed to the real Display, which shows each once. While `echo` is set, log output is
+    also shown on the screen.
     """
 
     def __init__(
@@ -115,7 +114,7 @@ class LogDisplay:
         show: Callable[..., None],
         unseen: Callable[[], AbstractContextManager[None]],
     ) -> None:
-        """show prints a text; what Ansible prints within unseen reaches the log only."""
+        """`show` prints to the screen. `unseen` is a context in which Ansible's output goes only to the log."""
         self._real = display
         self._log = log
         self._show = show
@@ -132,8 +131,8 @@ class LogDisplay:
         newline: bool = True,
         caplevel: int | None = None,
     ) -> None:
-        """Display.display: the recap alone comes twice, in colour and for the log."""
-        # The log is read in a terminal, too.
+        """Like Display.display. Ansible sends the recap twice, with `screen_only` and with `log_only`."""
+        # Strip control characters, because the log may be viewed in a terminal too.
         msg = printable(msg)
         if not screen_only:
             self._log.write(msg)
@@ -141,12 +140,12 @@ class LogDisplay:
             self._show(msg, color=color)
 
     def banner(self, msg: str, color: str | None = None, cows: bool = True) -> None:
-        """Display.banner, with the time at its end."""
+        """Like Display.banner, with the time appended."""
         stars = "*" * max(3, _STARS - len(msg))
         self.display(f"\n{msg} {stars} {time.strftime('%H:%M:%S')}", color=color)
 
     def _error(self, *arguments: Any, **options: Any) -> None:
-        # So core 2.19 and later print a failed task a second time.
+        # ansible-core 2.19 and later print a failed task a second time through this method.
         with self._unseen():
             self._real._error(*arguments, **options)
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What every playbook says about an operation that runs, is unfinished, or ended without its terminal."""
+"""The notice that every playbook prints about an operation that is running, unfinished or finished unattended."""
 
 from __future__ import annotations
 
@@ -27,20 +27,23 @@ _FINISHED_SECONDS = 86400
 
 
 class Notice(NamedTuple):
-    """resumes is the command in the text that resumes the operation, if it needs one."""
+    """The notice's text, and the resume command that it contains, if any."""
 
     text: str = ""
     resumes: str = ""
 
 
 def command(attempt: operation.Attempt) -> str:
-    """As it must be typed in the working directory."""
+    """Return the attempt's command, with a `cd` if it ran in another directory."""
     is_here = attempt.cwd in ("", os.getcwd())
     return attempt.command if is_here else f"(cd {shlex.quote(attempt.cwd)} && {attempt.command})"
 
 
 def of(directory: Path) -> Notice:
-    """Of the newest unfinished operation: a restore comes before the change that made it necessary."""
+    """Return the notice for the newest unfinished operation.
+
+    Thus a restore takes priority over the failed change that made it necessary.
+    """
     # A child run is part of the operation.
     if INHERITED in os.environ:
         return Notice()

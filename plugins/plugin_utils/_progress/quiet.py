@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What Kubespray's authors tell themselves, and what Ansible warns of that Kubespray means so: for the log alone."""
+"""Recognize Kubespray's internal debug output and expected Ansible warnings, which go only to the log."""
 
 from __future__ import annotations
 
@@ -14,30 +14,31 @@ from collections.abc import Sequence
 from functools import lru_cache
 from pathlib import Path
 
-# The role that all of Kubespray's plays begin with, by its names of the last years.
+# The current and the former name of the role that all of Kubespray's plays start with.
 _ITS_ROLES = ("kubespray_defaults", "kubespray-defaults")
-# Kubespray shows values of its variables on every host, and asserts what is wrong. What is left are these.
+# Kubespray's debug tasks mostly dump variables, since it reports errors with assertions. Show only messages with these
+# words.
 _SPEAKS = re.compile(r"\b(?:warn|deprecat|fail|error)", re.I)
 _WARNING = re.compile(r"\[WARNING\]: ?")
 _OF_ANYBODY = re.compile(
     # Groups that Kubespray's plays name, and that an inventory need not have.
     r"Could not match supplied host pattern, ignoring: (?:bastion|calico_rr|_kubespray_\w+)\b"
-    # Kubespray's own name for the size of a wave.
+    # Kubespray uses the variable `serial` for the size of an upgrade wave.
     r"|Found variable using reserved name:? '?serial\b"
-    # Ansible has made what it needs.
+    # Harmless: Ansible has created the directory itself.
     r"|Module remote_tmp \S+ did not exist and was created "
 )
 _OF_KUBESPRAY = re.compile(
-    # It looks for files in folders that not every host has.
+    # Kubespray searches directories that not every host has.
     r"Skipped '[^']*' path due to this access issue: '[^']*' is not a directory"
-    # A proxy, for tasks that do not need it.
+    # Kubespray sets the proxy environment even for raw tasks, which do not need it.
     r"|raw module does not support the environment keyword"
 )
 
 
 @lru_cache(maxsize=4096)
 def of_kubespray(task_path: str) -> bool:
-    """Whether a task is Kubespray's own, by the place of its file, FILE:LINE: installed, or a checkout."""
+    """Return True if the task at FILE:LINE belongs to Kubespray, whether installed or in a checkout."""
     for folder in Path(task_path).parents:
         if folder.name == "roles":
             return any((folder / role).is_dir() for role in _ITS_ROLES)
@@ -47,13 +48,13 @@ def of_kubespray(task_path: str) -> bool:
 
 
 def message(task_path: str, lines: Sequence[str]) -> bool:
-    """Whether a debug task's message says nothing to the user."""
+    """Return True if a debug task's message should go only to the log."""
     text = " ".join(lines).strip()
     return of_kubespray(task_path) and not (" " in text and _SPEAKS.search(text))
 
 
 def warning(text: str, task_path: str) -> bool:
-    """Whether what Ansible prints is a warning that says nothing to the user, while a task runs."""
+    """Return True if `text` is an expected warning for the task at `task_path`, and should go only to the log."""
     if not _WARNING.match(text.lstrip()):
         return False
     said = _WARNING.sub("", " ".join(text.split()), count=1)

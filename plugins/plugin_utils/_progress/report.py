@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What is printed while a run goes on: failures at once, ignored ones in one line, nothing of what is well."""
+"""Output during a run: failures immediately, ignored failures in one line, and nothing for successes."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ from .._text.lines import printable
 from . import failure, quiet
 from .failure import Failure
 
-# Of a debug task's result: not what it was to show.
+# Keys of a debug task's result that are not part of its message.
 _NOT_SAID = frozenset(("changed", "invocation", "warnings", "deprecations", "item", "failed"))
 Say = Callable[[str, str], None]
 
 
 def diffs(result: Mapping[str, Any]) -> list[Any]:
-    """The differences of a result that has changed something, or of the items of its loop."""
+    """Return the diffs of a changed result, or of its changed loop items."""
     results = result["results"] if isinstance(result.get("results"), list) else [result]
     return [
         _cleaned(each["diff"])
@@ -32,7 +32,7 @@ def diffs(result: Mapping[str, Any]) -> list[Any]:
 
 
 def _cleaned(diff: Any) -> Any:
-    """What a host has in its files does nothing to a terminal. Here, since Ansible adds colours to it."""
+    """Strip control characters from file content. This must happen before Ansible adds its own color codes."""
     if isinstance(diff, str):
         return printable(diff)
     if isinstance(diff, Mapping):
@@ -41,36 +41,36 @@ def _cleaned(diff: Any) -> Any:
 
 
 class Report:
-    """Each failure in full, once: a host that fails as another one did costs a line."""
+    """Prints each distinct failure in full once, and one line for each further host with the same failure."""
 
     def __init__(self, say: Say, log: Callable[[str], None], columns: int) -> None:
-        """say prints lines in a named colour (error, unreachable, ignored, plain); log writes into the log.
+        """`say` prints text in a named color (error, unreachable, ignored, plain), and `log` writes to the log.
 
-        columns is how wide our own sentences may be.
+        `columns` is the width to which our own text is wrapped.
         """
         self._columns = columns
         self._say = say
         self._log = log
         self._seen: set[tuple[str, ...]] = set()
         self._ignored: dict[tuple[str, tuple[str, ...]], list[Failure]] = {}
-        # Loops whose items have been reported one by one: their task and host.
+        # The (task, host) pairs of loops whose failed items have already been reported.
         self._items: set[tuple[str, str]] = set()
-        # Of the first failure that is neither ignored nor rescued.
+        # The cause of the first failure that is neither ignored nor rescued.
         self.cause = ""
 
     def failed(self, result: Any, host: str, ignore: bool) -> None:
-        """A host's failure of a task. Of a loop the items have been said already."""
+        """Report a failed task, unless it is a loop whose items have already been reported."""
         if (result._task._uuid, result._host.get_name()) not in self._items:
             self._one("FAILED", result, host, ignore)
 
     def item_failed(self, result: Any, host: str, label: object) -> None:
-        """A host's failure of one item of a loop."""
+        """Report a failed loop item."""
         self._items.add((result._task._uuid, result._host.get_name()))
         ignore = result._task_fields.get("ignore_errors") is True
         self._one("FAILED", result, host, ignore, printable(str(label)))
 
     def unreachable(self, result: Any, host: str) -> None:
-        """A host that could not be reached."""
+        """Report an unreachable host."""
         ignore = bool(result._task.ignore_unreachable)
         self._one("UNREACHABLE", result, host, ignore)
 
@@ -107,15 +107,15 @@ class Report:
         return not seen
 
     def task_over(self) -> None:
-        """Another task starts: what was ignored of the last one is complete."""
+        """Print the ignored failures of the task that has just ended."""
         for failures in self._ignored.values():
             self._say(failure.ignored(failures), "ignored")
         self._ignored.clear()
 
     def message(self, result: Any, host: str) -> None:
-        """What the playbook tells its user with debug: the same text once, whichever hosts it comes from."""
+        """Print a debug task's message. Identical messages from several hosts are printed once."""
         if "results" in result._result or "censored" in result._result:
-            return  # its items have said it, or nothing may be said
+            return  # a loop's items were printed already; no_log results must not be
         values = {
             key: value
             for key, value in result._result.items()
@@ -129,12 +129,12 @@ class Report:
 
 
 def once(task: Any) -> str:
-    """What is said behind a host's name that stands for all of them."""
+    """Return the suffix for the host name of a run_once task."""
     return " (once, for all hosts)" if task.run_once else ""
 
 
 def has_rescue(task: Any) -> bool:
-    """Whether a block around the task has a rescue, in which the task is not itself."""
+    """Return True if an enclosing block has a rescue section that the task is not part of."""
     inner, outer = task, task._parent
     while outer is not None:
         rescue = getattr(outer, "rescue", None)

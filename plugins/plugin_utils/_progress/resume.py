@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How to go on after a failure: the same command, and whether anything shorter is safe."""
+"""Build the command that resumes a failed run, with --limit or --start-at-task if they are safe."""
 
 from __future__ import annotations
 
@@ -20,16 +20,16 @@ from .._text.secrets import HIDDEN
 from .._text.words import some
 from .causes.components import NODES_READY
 
-# What a later task may need of an earlier one in the same run.
+# Actions that leave state behind, on which a later task of the same run may depend.
 _LEAVES = frozenset(
     (
         "set_fact", "include_vars", "include_tasks", "include_role", "add_host", "group_by", "set_stats", "setup",
         "gather_facts",
     )
 )  # fmt: skip
-# Kubespray's own variable of how often it looks whether they are Ready.
+# Kubespray's variable for how often it checks whether the control plane nodes are Ready.
 _NO_WAIT = "control_plane_node_become_ready_tries=0"
-# Options whose absence is the cause.
+# Options to add to the command, each with the pattern of a cause that shows it was missing.
 _MISSING = {
     "-b": "Run the same command with -b",
     "-K": "Add -K to the command|ansible-playbook with -K",
@@ -39,10 +39,9 @@ _OTHER_HOSTS = ("hostvars", "groups", "play_hosts", "ansible_play", "local_actio
 
 @dataclass(frozen=True)
 class Step:
-    """What matters of a task when a run starts in the middle, or on some of the hosts.
+    """The properties of a task that decide whether --start-at-task and --limit are safe.
 
-    leaves says that a later task may need what it found out or did to Ansible's state, shares that it looks at or works
-    for other hosts.
+    `leaves` is true if a later task may depend on its results. `shares` is true if it may involve other hosts.
     """
 
     name: str
@@ -51,10 +50,10 @@ class Step:
 
 
 def step(task: Any) -> Step:
-    """Of an Ansible task, before it runs."""
+    """Analyze an Ansible task without running it."""
     source = str(task.get_ds())
     leaves = task.action.rsplit(".", 1)[-1] in _LEAVES or bool(task.register or task.notify)
-    # A role has defaults, handlers and dependencies that are not to be seen here.
+    # Assume the worst for a task in a role, whose defaults, handlers and dependencies are not visible here.
     return Step(
         name=task.get_name(),
         leaves=leaves or task._role is not None,
@@ -66,7 +65,7 @@ def step(task: Any) -> Step:
 
 
 def plain(play: Any) -> bool:
-    """Whether a play is nothing but tasks for its hosts, one after the other."""
+    """Return True if the play only runs its tasks in order, without roles, handlers, batches or the like."""
     return not (
         play.roles
         or play.handlers
@@ -79,7 +78,7 @@ def plain(play: Any) -> bool:
 
 
 def start_at(steps: Sequence[Step], failed: str) -> bool:
-    """Whether --start-at-task with that name leaves out nothing that a later task needs."""
+    """Return True if --start-at-task with the name `failed` skips nothing that a later task needs."""
     places = [index for index, step in enumerate(steps) if step.name == failed]
     return (
         len(places) == 1
@@ -90,7 +89,7 @@ def start_at(steps: Sequence[Step], failed: str) -> bool:
 
 @dataclass(frozen=True)
 class Failed:
-    """What failed: the hosts, whether others did not, and the task that failed first."""
+    """A failed run: the failed hosts, whether `others` succeeded, and the first failed task with its cause."""
 
     hosts: Sequence[str]
     others: bool
@@ -109,10 +108,11 @@ def advice(
     start: bool = False,
     columns: int = 79,
 ) -> list[str]:
-    """The closing lines. hidden: a secret was left out of command; limit, start: these options are safe here.
+    """Return the closing lines with the resume command.
 
-    waits: nothing in this playbook knows of a control plane whose network plugin is not there yet; once: the arguments
-    that name what is gone after this run.
+    `hidden` is true if a secret in `command` was hidden. `limit` and `start` are true if --limit and --start-at-task
+    are safe. `waits` is true if the playbook does not itself skip Kubespray's wait for Ready nodes when the network
+    plugin is missing. `once` lists the arguments that cannot be reused.
     """
     limit = limit and failed.others and bool(failed.hosts)
     start = start and bool(failed.task)

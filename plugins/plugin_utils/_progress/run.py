@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""One run of a playbook, event by event: what the callback plugin hands on and what comes of it."""
+"""Handle the events of one playbook run, as forwarded by the progress callback."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ from .masking import masked
 from .report import Report, has_rescue, once
 from .state import State
 
-# Their child runs show their own progress, and a failure comes with its own advice.
+# Actions that start child runs, which show their own progress and give their own advice on failure.
 _SITE, _CLOSING = "k8n.cluster.cluster_site", "k8n.cluster.closing_snapshot"
 _PARENTS = (
     *(f"k8n.cluster.cluster_{name}" for name in ("apply", "maintain", "restore")),
     _SITE,
     _CLOSING,
 )
-# They wait for a person, or for a time: the line would come between.
+# Actions that prompt or pause, during which the status line must not be drawn.
 _PAUSE = frozenset(
     (
         "pause", "ansible.builtin.pause", "ansible.legacy.pause",
@@ -40,24 +40,24 @@ _PAUSE = frozenset(
     )
 )  # fmt: skip
 
-# The playbook that has it goes on where a control plane has no network plugin yet.
+# A playbook with this action can resume on a control plane that has no network plugin yet.
 _KNOWS_OF_NETWORK = "k8n.cluster.kubeadm_state"
 
-# What it says is the end of a run that ended well; the action plugin knows by the callback's name that it comes there.
+# This action's text is printed at the end of a successful run. It checks the callback's name to know that it will be.
 _SUMMARY = "k8n.cluster.cluster_summary"
 SUMMARY_AT_THE_END = "k8n.cluster.progress"
 
-# They speak to the user.
+# Actions whose messages are shown to the user.
 _DEBUG = frozenset(("debug", "ansible.builtin.debug", "ansible.legacy.debug"))
 
 
 @dataclass(frozen=True)
 class Call:
-    """How ansible-playbook was called: its command without secrets, whether some were left out, its options.
+    """How ansible-playbook was invoked.
 
-    once are the arguments that name what is gone after this run.
-    options are those that leave out tasks or hosts, for telling runs apart. of_another says that it is the command of a
-    run that ends in this one, so that no option for this one fits it.
+    `command` has its secrets hidden, and `hidden` is true if there were any. `once` lists the arguments that cannot be
+    reused. `options` lists those that select tasks or hosts, to tell runs apart. `of_another` is true if `command`
+    belongs to a parent run, so that options for this run cannot be added to it.
     """
 
     command: str
@@ -71,7 +71,7 @@ class Call:
 
 
 class Run:
-    """What is known of this run, and what is said about it."""
+    """Tracks the state of a run, and produces its status line and summary."""
 
     def __init__(
         self,
@@ -82,9 +82,9 @@ class Run:
         say_play: Callable[[str], None] | None,
         columns: int,
     ) -> None:
-        """say_play prints a line for each play, where there is no live line.
+        """`say_play` prints a line for each play if there is no live status line.
 
-        columns is how wide our own sentences may be.
+        `columns` is the width to which our own text is wrapped.
         """
         self._columns = columns
         self._call = call
@@ -95,7 +95,7 @@ class Run:
         self._name = os.path.abspath(playbook._file_name)
         if Path(self._name).parent.name.startswith(GENERATED):
             self._name = Path(self._name).name
-        # How to resume, if the operation knows better than "the same command".
+        # The operation's own resume advice, which replaces the generic one.
         self._advice = ""
         self._plays = playbook.get_plays()
         self.count = Count([(play._uuid, self._tasks(play)) for play in self._plays])
@@ -119,7 +119,7 @@ class Run:
         )
 
     def line(self, columns: int | None) -> str:
-        """The line for a terminal of that width, or for a file; empty where none may be."""
+        """Return the status line for a terminal, or for a file if `columns` is None. Empty if none may be shown."""
         if self.state.waits_for_input or not self.state.play:
             return ""
         rest = self._estimate.rest(self.state.elapsed)
@@ -128,7 +128,7 @@ class Run:
         return line.live(self.count, self.state, rest, columns)
 
     def play_started(self, play: Any) -> None:
-        """A play, or the next batch of its hosts."""
+        """Handle the start of a play, or of its next `serial` batch."""
         self._report.task_over()
         journal.take_cause()
         self.count.play_started(play._uuid)
@@ -146,7 +146,7 @@ class Run:
             self._key = timings.key(self._name, names, len(hosts), self._call.options)
             earlier = timings.load(self._logs, self._key) if self._logs else None
             self._estimate = timings.Estimate(earlier)
-            # Tags may leave out what includes them.
+            # The default estimates hold only without tags, which may skip the includes.
             whole = not self._call.skip_tags and self._call.tags == ["all"]
             self.count.likely = {
                 **{index: INCLUDED.get(name, 0) for index, name in enumerate(names) if whole},
@@ -154,7 +154,7 @@ class Run:
             }
 
     def task_started(self, task: Any, handler: bool = False) -> None:
-        """A task on its first host; with the strategy free, on each."""
+        """Handle the start of a task. With the `free` strategy, this is called once per host."""
         self._report.task_over()
         self._task_path = task.get_path() or ""
         name = masked(task.get_name().strip())
@@ -169,7 +169,7 @@ class Run:
         if task.action in _PARENTS:
             self._family.before_children(self.state, self.count)
         if self._unsaid_play and self._say_play:
-            # Not before: a play that has no host to run on is none.
+            # Announce a play only at its first task, so that plays without hosts are not shown.
             self._say_play(
                 f"PLAY {self.count.play} of {self.count.plays}: {self._unsaid_play}  "
                 f"{line.position(self.count)}  {line.times(self.state, None)}"
@@ -177,19 +177,19 @@ class Run:
         self._unsaid_play = ""
 
     def says_nothing(self, text: str) -> bool:
-        """Whether what Ansible prints now is for the log alone."""
+        """Return True if this output of Ansible should go only to the log."""
         return quiet.warning(text, self._task_path)
 
     def host_started(self, host: str, task: Any) -> None:
-        """A host goes to work."""
+        """Handle the start of a task on a host."""
         self.state.host_started(host, task._uuid)
 
     def asks(self) -> None:
-        """The user is about to be asked for a variable."""
+        """Hide the status line, because Ansible is about to prompt for a variable."""
         self.state.waits_for_input = True
 
     def ended(self, result: Any, host: str) -> None:
-        """A host is done with a task, and well."""
+        """Handle a successful task result."""
         name = self._over(result)
         if result._task.action in _PARENTS:
             self._children_ended(result, name)
@@ -210,16 +210,16 @@ class Run:
             }
 
     def skipped(self, result: Any) -> None:
-        """A task does not apply to a host."""
+        """Handle a skipped task."""
         self._over(result)
 
     def item_ended(self, result: Any, host: str) -> None:
-        """A host is done with an item of a loop, and well."""
+        """Handle a successful loop item."""
         if result._task.action in _DEBUG:
             self._report.message(result, host)
 
     def item_failed(self, result: Any, host: str, label: object) -> None:
-        """A host failed at an item of a loop."""
+        """Handle a failed loop item."""
         self._report.item_failed(result, host, label)
 
     def _over(self, result: Any) -> str:
@@ -228,7 +228,7 @@ class Run:
         return name
 
     def failed(self, result: Any, host: str, ignore: bool) -> None:
-        """A host failed a task."""
+        """Handle a failed task."""
         name = self._over(result)
         noted, task = journal.take_cause(), result._task
         if task.action in _PARENTS:
@@ -244,7 +244,7 @@ class Run:
             self._lost(self.state.failed, name, task, noted)
 
     def _children_ended(self, result: Any, host: str) -> str:
-        """Returns why a child run failed."""
+        """Merge the results of the finished child runs, and return the cause if one failed."""
         children = self._family.after_children(self.state, self.count)
         if result._result.get("changed") and not children.changed:
             self.state.changed[host] += 1
@@ -255,11 +255,11 @@ class Run:
         return children.cause
 
     def unreachable(self, result: Any, host: str) -> None:
-        """A host could not be reached."""
+        """Handle an unreachable host."""
         name = self._over(result)
         self._report.unreachable(result, host)
         if not result._task.ignore_unreachable:
-            # Of a task that is delegated it is the other host that does not answer.
+            # For a delegated task, the delegate is the unreachable host.
             self._lost(self.state.unreachable, result._task.delegate_to or name, result._task)
 
     def _lost(self, where: dict[str, str], host: str, task: Any, noted: str = "") -> None:
@@ -271,16 +271,16 @@ class Run:
             self.state.is_explained |= bool(noted)
 
     def retried(self, result: Any, host: str) -> None:
-        """A task is about to be tried again on a host."""
+        """Show in the status line that a task is being retried on a host."""
         attempt, attempts = result._result["attempts"], result._result["retries"]
-        # ansible-core 2.21 calls the first one 2; what a run hears of first is always a first one.
+        # ansible-core 2.21 numbers the first attempt 2, so calibrate on the first retry event of the run.
         self._first_attempt = self._first_attempt or attempt
         self.state.retry = f"try {attempt - self._first_attempt + 1} of {attempts} on {host}"
 
     def closing(
         self, stats: Any | None, recent: Sequence[str], with_options: Callable[[str], str]
     ) -> list[tuple[str, str]]:
-        """The closing lines and their colours; stats are Ansible's, or None where the run was broken off."""
+        """Return the closing texts with their kinds. `stats` is Ansible's, or None if the run was interrupted."""
         self._report.task_over()
         state = self.state
         if stats is not None:
@@ -308,7 +308,10 @@ class Run:
         return [*lines, *((f"\n{text}", "plain") for text in after)]
 
     def _with_notice(self, advice: list[str], news: notice.Notice) -> list[str]:
-        """The last screen has one command. This run's own advice wins if it is about the same operation."""
+        """Combine the advice and the notice so that only one command is shown.
+
+        This run's own advice wins if both are about the same operation.
+        """
         is_own = news.resumes == self._call.command
         if not news.text or (is_own and any(each.startswith("  ") for each in advice)):
             return advice
@@ -316,7 +319,7 @@ class Run:
         return [*kept, *news.text.splitlines()]
 
     def keep(self) -> None:
-        """Remember how long this run took if it came to a good end; StateError if that cannot be written."""
+        """Save the timings of a successful run. Raises StateError if they cannot be written."""
         if self._well and self._logs and self._starts:
             run = timings.Run(self.state.elapsed, self.count.more, self._starts)
             timings.save(self._logs, self._key, run)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The terminal: everything that Ansible prints goes above the live line, which is drawn again after it."""
+"""Draw the live status line, and print all of Ansible's output above it."""
 
 from __future__ import annotations
 
@@ -21,15 +21,15 @@ from typing import Any
 from .._ansible.terminal import unattended
 from .last_screen import ROWS
 
-# How often the line follows what happens.
+# The refresh interval of the live status line.
 _LIVE_SECONDS = 0.1
-# How often a pipe or a CI log gets a line; less than the ten minutes after which some CI ends a silent job.
+# The interval of status lines in a pipe or CI log. Some CI systems kill a job after ten minutes without output.
 PLAIN_SECONDS = 30.0
 _ERASE = "\r\x1b[K"
 
 
 def is_live(stream: Any, environment: dict[str, str]) -> bool:
-    """Whether there is a terminal that a line can live in, and a person before it."""
+    """Return True if `stream` is an interactive terminal that can show a live status line."""
     return (
         not unattended(environment)
         and environment.get("TERM", "dumb") != "dumb"
@@ -38,11 +38,11 @@ def is_live(stream: Any, environment: dict[str, str]) -> bool:
 
 
 class Screen:
-    """One line at the bottom of the terminal, or one in a while where there is none.
+    """Shows a status line at the bottom of the terminal, or prints one periodically without a terminal.
 
-    It takes the place of Display.display, through which all of Ansible's output goes. It changes no setting of the
-    terminal, so that nothing must be restored however the run ends. All that it writes it writes under Display's lock,
-    which Ansible holds while it forks and while it waits for input.
+    It replaces Display.display, through which all of Ansible's output passes. It changes no terminal settings, so
+    nothing has to be restored if the run is killed. It writes only under Display's lock, which Ansible holds while it
+    forks and while it waits for input.
     """
 
     def __init__(
@@ -56,9 +56,10 @@ class Screen:
         tick: Callable[[], None],
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        """line gives the line for a number of columns, or for a file where that is None; copy gets what others print.
+        """`line` returns the status line for a width, or for a file if given None.
 
-        fold tells of a text of theirs whether only copy gets it. tick is called about once a second.
+        `copy` receives everything that Ansible prints. If `fold` returns True for a text, only `copy` gets it. `tick`
+        is called about once a second.
         """
         self._display = display
         self._original = display.display
@@ -77,12 +78,12 @@ class Screen:
         self._thread = threading.Thread(target=self._run, name="k8n progress", daemon=True)
 
     def start(self) -> None:
-        """From now on all output comes through here."""
+        """Intercept Display.display and start the drawing thread."""
         self._display.display = self._by_others
         self._thread.start()
 
     def stop(self) -> None:
-        """Take the line away and leave Display as it was."""
+        """Erase the status line and restore Display."""
         if self._stopped.is_set():
             return
         self._stopped.set()
@@ -92,7 +93,7 @@ class Screen:
         self._thread.join(timeout=1)
 
     def say(self, text: str, color: str | None = None) -> None:
-        """Print a line that stays."""
+        """Print text above the status line."""
         with self._display._lock:
             self._erase()
             self._original(text, color=color)
@@ -100,15 +101,15 @@ class Screen:
             self._printed = self._clock()
 
     def pause(self) -> None:
-        """Take the line away at once; it comes back when there is one again."""
-        # What a prompt or a child run prints does not pass through here.
+        """Erase the status line now. It is redrawn as soon as `line` returns one again."""
+        # Output of a prompt or a child run bypasses this class, so the recent lines may scroll away.
         self.recent.clear()
         with self._display._lock:
             self._erase()
 
     def _by_others(self, msg: str, *args: Any, **kwargs: Any) -> None:
         if os.getpid() != self._pid:
-            # A worker: it sends the message to the main process, which comes here.
+            # In a worker, Display forwards the message to the main process, which calls this method again.
             self._original(msg, *args, **kwargs)
             return
         with self._display._lock:
@@ -120,7 +121,7 @@ class Screen:
 
     @contextmanager
     def unseen(self) -> Iterator[None]:
-        """What Ansible prints meanwhile is only copied."""
+        """Within this context, Ansible's output goes only to `copy` and not to the screen."""
         with self._display._lock:
             self._unseen = True
             try:
@@ -129,7 +130,7 @@ class Screen:
                 self._unseen = False
 
     def _erase(self) -> None:
-        """Take the line away until it is drawn again."""
+        """Erase the status line until it is next drawn."""
         if self._shown:
             self._shown = ""
             self._write(_ERASE)
@@ -139,7 +140,7 @@ class Screen:
             sys.stdout.write(text)
             sys.stdout.flush()
         except (OSError, ValueError):
-            # The terminal is gone; the run goes on, and its log with it.
+            # The terminal is gone. The run and its log continue.
             self._live = False
 
     def _run(self) -> None:
@@ -158,7 +159,7 @@ class Screen:
                     self._draw_plain()
 
     def _draw(self) -> None:
-        """Draw the line where it is not as it should be. An empty one is taken away."""
+        """Redraw the status line if it has changed, or erase it if it is empty."""
         line = self._line(_columns())
         if not line:
             self._erase()
@@ -167,7 +168,7 @@ class Screen:
             self._write(f"\r{line}\x1b[K")
 
     def _draw_plain(self) -> None:
-        """Print the line for a file."""
+        """Print the status as an ordinary line, for a pipe or file."""
         self._printed = self._clock()
         line = self._line(None)
         if line:

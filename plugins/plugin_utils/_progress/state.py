@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What is known of a run at any moment."""
+"""The current state of a run."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from dataclasses import dataclass
 
 @dataclass
 class Timed:
-    """A task that has started: its name, when that was and when its last result came, in seconds of the run."""
+    """A started task: its name, and the times of its start and its last result, in seconds since the run began."""
 
     name: str
     start: float
@@ -25,10 +25,9 @@ class Timed:
 
 
 class State:
-    """The hosts that are at work, the tasks and how long they took, and what came of them.
+    """The busy hosts, the task timings and the results so far.
 
-    It is read by the thread that draws the line while Ansible writes it: what that thread reads are single values and
-    copies.
+    The drawing thread reads this while Ansible writes it, so it reads only single values and copies.
     """
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
@@ -36,26 +35,26 @@ class State:
         self._began = clock()
         self.play = ""
         self.task = ""
-        # Whether the user is being asked something, so that no line may come between.
+        # True while the user is being prompted, when the status line must not be drawn.
         self.waits_for_input = False
         self.retry = ""
         self.hosts: set[str] = set()
         self._play_hosts: set[str] = set()
         self._busy: dict[tuple[str, str], None] = {}
-        # A task that runs for one batch of hosts after the other (serial) is as many tasks.
+        # A task is timed separately for each `serial` batch.
         self._batch = 0
         self._tasks: dict[tuple[int, str], Timed] = {}
         self.changed: Counter[str] = Counter()
         self.failed: dict[str, str] = {}
         self.unreachable: dict[str, str] = {}
-        # Where in Count's sense the first of them was.
+        # The value of Count.done at the first failure.
         self.first_failed_at = 0
-        # Of the first failure. If a task of this collection explains it, the failed task and hosts add nothing.
+        # The cause of the first failure. If one of our tasks explains it, the summary omits the failed task and hosts.
         self.cause = ""
         self.is_explained = False
         # Whether an operation has printed its own result, which need not be DONE.
         self.has_own_result = False
-        # Their changes are counted only when they have ended.
+        # The changes of child runs are counted only after they have ended.
         self.has_running_children = False
         # In a child run: how long the operation had been running when this run started.
         self.seconds_before = 0.0
@@ -66,7 +65,7 @@ class State:
         return self._clock() - self._began
 
     def play_started(self, name: str) -> None:
-        """A play or another batch of its hosts."""
+        """Record the start of a play, or of its next `serial` batch."""
         self.play = name
         self._batch += 1
         self.task = self.retry = ""
@@ -75,7 +74,7 @@ class State:
         self._busy = {}
 
     def task_started(self, identity: str, name: str, waits_for_input: bool = False) -> None:
-        """A task, on its first host; waits_for_input says that it asks the user something."""
+        """Record the start of a task. `waits_for_input` is true if it prompts the user."""
         self.task = name
         self.retry = ""
         self.waits_for_input = waits_for_input
@@ -84,29 +83,29 @@ class State:
             self._tasks[self._batch, identity] = Timed(name, now, now)
 
     def host_started(self, host: str, task: str) -> None:
-        """A host goes to work on a task."""
+        """Mark a host as busy with a task."""
         self._busy[host, task] = None
         if host not in self._play_hosts:
             self._play_hosts.add(host)
             self.hosts.add(host)
 
     def host_ended(self, host: str, task: str) -> None:
-        """A host has a result."""
+        """Record that a host has finished a task."""
         self._busy.pop((host, task), None)
         timed = self._tasks.get((self._batch, task))
         if timed:
             timed.end = self.elapsed
 
     def busy(self) -> list[str]:
-        """The hosts that are at work."""
+        """Return the hosts that are running a task."""
         return sorted({host for host, _task in list(self._busy)})
 
     def waiting(self) -> int:
-        """How many hosts of this play wait for the others."""
+        """Return how many hosts of this play are waiting for the others."""
         lost = self.failed.keys() | self.unreachable.keys()
         return len(set(self._play_hosts) - lost - set(self.busy()))
 
     def slowest(self, most: int = 5, least: float = 1.0) -> list[tuple[float, str]]:
-        """The tasks that took longest, with their seconds; what took less than least is left out."""
+        """Return (seconds, name) for the `most` slowest tasks that took at least `least` seconds."""
         took = [(timed.end - timed.start, timed.name) for timed in self._tasks.values()]
         return sorted((pair for pair in took if pair[0] >= least), reverse=True)[:most]

@@ -31,9 +31,9 @@ def closing(
     columns: int = 79,
     recent: Sequence[str] = (),
 ) -> list[tuple[str, str]]:
-    """Texts and the kind of each (good, bad, interrupted, plain).
+    """Return the result, the cause, the log path and the next command, as (text, kind) pairs.
 
-    The result, the cause, the log and the next command. recent are the lines that were printed last.
+    The kind is good, bad, interrupted or plain. `recent` holds the lines that were printed last.
     """
     wrong = sorted(state.failed.keys() | state.unreachable.keys())
     kind = "interrupted" if interrupted else "bad" if wrong else "good"
@@ -57,7 +57,7 @@ def closing(
 
 
 def slowest(state: State) -> str:
-    """For the log; empty if no task took a second."""
+    """Return the list of the slowest tasks for the log, or "" if no task took a second."""
     rows = [
         f"  {_took(seconds).rjust(7)}  {clip(short(name), 68)}" for seconds, name in state.slowest()
     ]
@@ -94,7 +94,10 @@ def _changes(state: State) -> str:
 
 
 def _no_host_left(state: State) -> list[str]:
-    """Ansible's own recap says failed=0 there, and a later play's empty header looks like work."""
+    """Return a warning if all hosts are unreachable.
+
+    In that case Ansible's recap shows failed=0, and the headers of later, empty plays look like progress.
+    """
     others = state.hosts - {"localhost"} or state.hosts
     if others and others <= state.unreachable.keys():
         return [

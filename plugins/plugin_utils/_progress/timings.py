@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How long an earlier run of the same playbook took, task by task, and so how long the rest of this one will take."""
+"""Store the task timings of a run, and use them to estimate the remaining time of the next one."""
 
 from __future__ import annotations
 
@@ -28,15 +28,15 @@ STATE = StateFile(
     deleting("The file contains only timing data. Delete it."),
     indent=None,
 )
-# Playbooks, sizes and options that are kept, the newest; one of Kubespray's needs some 30 kB.
+# How many of the newest runs to keep, one per key. A Kubespray run takes about 30 kB.
 _KEPT = 20
-# In a key: in what runs of the same plays may differ that have about the same tasks. The limit comes last.
+# The parts of a key that do not affect the task count much: the host count and the limit, which comes last.
 _WHERE = re.compile(r" hosts<\d+| limit=.*", re.DOTALL)
 
 
 @dataclass(frozen=True)
 class Run:
-    """A run that came to its end: its seconds, what its plays had more (see Count), and when each task started."""
+    """A finished run: its duration, the extra tasks per play (see Count.more), and each task's start time."""
 
     seconds: float
     more: dict[int, int]
@@ -44,10 +44,10 @@ class Run:
 
 
 def key(playbook: str, plays: Iterable[str], hosts: int, options: Iterable[str]) -> str:
-    """What two runs must have in common to take about as long.
+    """Return a key that is equal for runs that should take about as long.
 
-    plays are their names, since a variable may choose what a playbook imports. hosts counts as a class: 1, 2 to 3, 4 to
-    7, 8 to 15 ...; options are what leaves tasks or hosts out, a limit as the last.
+    `plays` holds the play names, since a variable may select what a playbook imports. `hosts` is bucketed: 1, 2-3, 4-7,
+    8-15 and so on. `options` are those that select tasks or hosts, with the limit last.
     """
     return " ".join(
         [playbook, _digest("|".join(plays)), f"hosts<{1 << hosts.bit_length()}", *options]
@@ -55,7 +55,7 @@ def key(playbook: str, plays: Iterable[str], hosts: int, options: Iterable[str])
 
 
 def task_key(play: int, path: str, name: str) -> str:
-    """A task's short name in the file; the same in every run as long as its play, line and name are."""
+    """Return a short id for a task, which is stable as long as its play, location and name are."""
     return _digest(f"{play}|{path}|{name}")
 
 
@@ -64,7 +64,7 @@ def _digest(text: str) -> str:
 
 
 def load(folder: Path, wanted: str) -> Run | None:
-    """The last run of that key; None where there is none, or the file is not readable as one."""
+    """Return the last run with the key `wanted`, or None if it is missing or invalid."""
     try:
         run = _read(folder)[wanted]
         return Run(
@@ -77,9 +77,9 @@ def load(folder: Path, wanted: str) -> Run | None:
 
 
 def more(folder: Path, wanted: str) -> dict[int, int]:
-    """What the plays had more, in the last run of that key or else in one on other hosts.
+    """Return the extra tasks per play from the last run with this key, or else from one on other hosts.
 
-    More hosts take longer, but they have the same tasks.
+    A run on more hosts takes longer, but has the same tasks.
     """
     alike = [each for each in _read(folder) if _WHERE.sub("", each) == _WHERE.sub("", wanted)]
     found: dict[int, int] = {}
@@ -90,7 +90,7 @@ def more(folder: Path, wanted: str) -> dict[int, int]:
 
 
 def save(folder: Path, wanted: str, run: Run) -> None:
-    """Keep a run as the last one of that key. The file is replaced as a whole; StateError if it cannot be."""
+    """Save a run as the newest for its key, replacing the whole file. Raises StateError."""
     runs = _read(folder)
     runs.pop(wanted, None)
     runs[wanted] = {
@@ -99,7 +99,7 @@ def save(folder: Path, wanted: str, run: Run) -> None:
         "more": run.more,
         "starts": [[task, round(start, 1)] for task, start in run.starts],
     }
-    # The oldest come first: a new one joins at the end.
+    # Runs are ordered from oldest to newest.
     kept = dict(list(runs.items())[-_KEPT:])
     STATE.write(folder, STATE.dumps({"runs": kept}))
 
@@ -113,21 +113,21 @@ def _read(folder: Path) -> dict[str, Any]:
 
 
 class Estimate:
-    """The rest of a run, from when the same task started in an earlier one.
+    """Estimates the remaining time from when the current task started in an earlier run.
 
-    Only where the run is counts, not how long it took to get there.
+    Only the current position matters, not how long this run took to get there.
     """
 
     def __init__(self, earlier: Run | None) -> None:
         self._earlier = earlier
-        # A task that runs more than once (serial, a role that is included twice) has each of its starts.
+        # A task can start several times, with `serial` or in a role that is included twice.
         self._starts: dict[str, list[int]] = {}
         for index, (task, _start) in enumerate(earlier.starts if earlier else ()):
             self._starts.setdefault(task, []).append(index)
         self._at: tuple[float, float, float] | None = None
 
     def task_started(self, task: str, elapsed: float) -> None:
-        """A task starts now, elapsed seconds after the run began. One that the earlier run had not is passed over."""
+        """Record that a task starts `elapsed` seconds into the run. Tasks that the earlier run lacks are ignored."""
         indexes = self._starts.get(task)
         if not indexes or not self._earlier:
             return
@@ -137,9 +137,9 @@ class Estimate:
         self._at = (elapsed, self._earlier.seconds - starts[index][1], end - starts[index][1])
 
     def rest(self, elapsed: float) -> float | None:
-        """Seconds; None where no earlier run tells."""
+        """Return the remaining seconds, or None without an earlier run."""
         if self._at is None:
             return None
         since, left, length = self._at
-        # A task that takes longer than it did says nothing about those after it.
+        # If the current task overruns, do not reduce the estimate for the tasks after it.
         return left - min(elapsed - since, length)

@@ -20,7 +20,7 @@ from ansible.utils.vars import load_extra_vars
 
 from .payload import Given
 
-# The options of the command line that say how hosts are reached, and the settings that say the same there.
+# Command-line connection options, and the environment variables that set them on the runner.
 _OPTIONS = {
     "become": "ANSIBLE_BECOME",
     "become_method": "ANSIBLE_BECOME_METHOD",
@@ -37,12 +37,15 @@ _OPTIONS = {
 def given(
     loader: Any, password: object, become_password: object, prefixes: tuple[str, ...]
 ) -> Given:
-    """prefixes select environment variables. Raises OSError."""
+    """Collect this run's extra variables, settings and secrets. Raises OSError.
+
+    Environment variables are included if they start with one of `prefixes`.
+    """
     options = context.CLIARGS
     key = options.get("private_key_file")
     settings = {
         **{name: value for name, value in os.environ.items() if name.startswith(prefixes)},
-        # ansible-runner would switch it off.
+        # Set explicitly, because ansible-runner would otherwise disable host key checking.
         "ANSIBLE_HOST_KEY_CHECKING": C.config.get_config_value("HOST_KEY_CHECKING"),
         **{name: options[option] for option, name in _OPTIONS.items() if options.get(option)},
     }

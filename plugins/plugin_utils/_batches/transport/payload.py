@@ -5,10 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a runner gets: a folder as ansible-runner sends it, with all that Ansible needs there.
+"""The payload for a runner: an ansible-runner private data directory with everything that Ansible needs.
 
-It has the cluster directory, since paths within it stay right, and the collections, since all runs must judge alike.
-Each secret is a file of its own, whose path is in the environment, so that no command line has one.
+It includes the cluster directory, so that relative paths stay valid, and the collections, so that all batches apply the
+same checks. Each secret is a separate file, referenced by an environment variable, so that it never appears on a
+command line.
 """
 
 from __future__ import annotations
@@ -26,19 +27,20 @@ from typing import Any, NamedTuple
 from ..._files import private_file
 
 CONFIG = "ansible.cfg"
-# The name of a run there, whose artifacts come back. Reports are written among them; Ansible starts in project.
+# The ansible-runner ident, whose artifacts directory is sent back. The reports path is relative to project/.
 IDENT = "batch"
 _REPORTS = f"../artifacts/{IDENT}"
-# The cluster's credentials, which no batch needs, and what is large or about this machine.
+# Not sent: the cluster's credentials, which no batch needs, and directories that are large or machine-specific.
 _STAYS = (".git", ".k8n", "artifacts", "credentials", "logs", "reports")
 _VARIABLES = {"group_vars", "host_vars"}
 _NO_CODE = shutil.ignore_patterns(".*", "__pycache__", "changelogs", "contrib", "docs", "tests")
 
 
 class Given(NamedTuple):
-    """What this run was given: extra variables, settings by their environment variable, and secrets.
+    """The inputs of this run that a runner needs too.
 
-    secrets are by the environment variable that names a file with one; vaults have the id and the password of each.
+    `settings` is keyed by environment variable. `secrets` is keyed by the environment variable that will name the
+    secret's file. `vaults` holds (vault id, password) pairs.
     """
 
     variables: Mapping[str, Any]
@@ -50,7 +52,7 @@ class Given(NamedTuple):
 
 @contextlib.contextmanager
 def folder() -> Iterator[Path]:
-    """A folder for it, gone in the end, also where Ansible ends this process after Ctrl-C."""
+    """Yield a temporary directory for the payload. It is removed even if Ansible sends SIGTERM after Ctrl-C."""
     with tempfile.TemporaryDirectory(prefix="k8n-batches-") as root:
 
         def end(number: int, _frame: object) -> None:
@@ -73,15 +75,15 @@ def write(
     collections: Iterable[Path],
     given: Given,
 ) -> None:
-    """Write it into root, which only its owner can read. Raises OSError.
+    """Write the payload into `root`, a private directory. Raises OSError.
 
-    here is the cluster directory, batches their folder in it, of which only these files go.
+    `here` is the cluster directory. From its subdirectory `batches`, only `files` are copied.
     """
     project = root / "project"
     stays = shutil.ignore_patterns(*_STAYS, batches.name)
 
     def ignored(folder: str, names: list[str]) -> set[str]:
-        # There a group or a host may be called so.
+        # Copy everything in group_vars and host_vars, where a group or host may have an excluded name.
         variables = _VARIABLES.intersection(Path(folder).relative_to(here).parts)
         return set() if variables else stays(folder, names)
 
@@ -89,14 +91,14 @@ def write(
     for name in files:
         (project / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(here / name, project / name)
-    # init writes the path of known_hosts as a whole, and there it is another one.
+    # init writes an absolute path to known_hosts, which would be wrong on the runner.
     config = (here / CONFIG).read_text(encoding="utf-8")
     private_file.write(project / CONFIG, config.replace(f"{here}/", ""))
     complete(root, collections, given)
 
 
 def complete(root: Path, collections: Iterable[Path], given: Given) -> None:
-    """Add what every payload has beside its project. Raises OSError."""
+    """Add the collections and the env directory, which every payload needs. Raises OSError."""
     for path in collections:
         copy = root / "collections" / "ansible_collections" / path.parent.name / path.name
         shutil.copytree(path, copy, ignore=_NO_CODE)
@@ -118,10 +120,10 @@ def _write_environment(env: Path, given: Given) -> None:
         )
     if given.ssh_key:
         secrets["ssh_key"] = given.ssh_key
-        # Without an answer, a key that has one would hold up the run for ever.
+        # Answer the passphrase prompt; otherwise an encrypted key would hang the run forever.
         secrets["passwords"] = json.dumps({"Enter passphrase for .*": ""})
     secrets["envvars"] = json.dumps(settings)
-    # A vaulted value becomes a text here.
+    # default=str below turns vaulted values into plain strings.
     variables = {**given.variables, "k8n_report_dir": _REPORTS}
     secrets["extravars"] = json.dumps(variables, default=str)
     env.mkdir()

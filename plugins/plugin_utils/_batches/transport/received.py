@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What ansible-runner on another machine sends back: events, and at its end an archive.
+"""Read the stream that a remote ansible-runner sends back: events, followed by a zip archive.
 
-ansible-runner itself would unpack whatever is in the archive, through links, too: that machine would decide what is
-written where on this one.
+ansible-runner's own receiver unpacks the whole archive and follows links, which would let the remote machine write
+anywhere on this one.
 """
 
 from __future__ import annotations
@@ -23,16 +23,16 @@ from typing import IO, NamedTuple
 
 from ..._text.outside import printable, show
 
-# A hundred hosts leave a few MiB.
+# The results of a hundred hosts take a few MiB.
 _MOST_BYTES = 2**28
-# RuntimeError is also what zipfile says of an archive that it cannot read, and json of one list in another without end.
+# RuntimeError covers archives that zipfile cannot read, and JSON that is nested too deeply.
 _UNREADABLE = (
     ValueError, TypeError, KeyError, AttributeError, RuntimeError, EOFError, zipfile.BadZipFile, zlib.error
 )  # fmt: skip
 
 
 class Received(NamedTuple):
-    """The files of the archive by their name, and what was last said of the run's state."""
+    """The files from the archive by name, and the last explanation of the run's status."""
 
     files: dict[str, bytes]
     why: str
@@ -44,7 +44,10 @@ def receive(
     at: Callable[[str], None],
     heard: Callable[[], None] = lambda: None,
 ) -> Received:
-    """Read until the end, and take files of these names only; at is told each task that begins. Raises OSError."""
+    """Read the stream to its end, and extract only the files in `names`. Raises OSError.
+
+    `at` is called with the name of each task that starts, and `heard` for every line.
+    """
     files: dict[str, bytes] = {}
     why = "the connection was closed"
     while line := stream.readline(_MOST_BYTES):
@@ -70,12 +73,12 @@ def receive(
 def _unpacked(stream: IO[bytes], size: int, names: Iterable[str]) -> dict[str, bytes]:
     if not 0 < size <= _MOST_BYTES:
         raise ValueError(size)
-    # As base64, without a line break after it.
+    # The archive is base64-encoded, with no trailing newline.
     packed = base64.b64decode(stream.read(-(-size // 3) * 4))
     with zipfile.ZipFile(io.BytesIO(packed)) as archive:
         found = {}
         for name in set(names).intersection(archive.namelist()):
-            # The others have errors of their own, and ansible-runner uses none of them.
+            # Other compression methods raise their own exception types, and ansible-runner does not use them.
             if archive.getinfo(name).compress_type not in (
                 zipfile.ZIP_STORED,
                 zipfile.ZIP_DEFLATED,

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Batches on other machines, carried by ansible-runner; a machine that is lost gives its batch back."""
+"""Run batches on other machines through ansible-runner. The batch of a lost runner is queued again."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ from ..batches import MERGED, PLAN, PROGRAM, SCRIPT, needs_facts, plan_in, repor
 from . import payload
 from .received import Received, receive
 
-# With the agent of whoever starts this. A machine that has lost its power is given up after a minute.
+# Forward the user's SSH agent, and give up on an unresponsive runner after a minute.
 _SSH = [
     "ssh",
     "-A",
@@ -51,9 +51,9 @@ _SSH = [
     "--",
 ]
 _RUNNER = ("ansible-runner", "worker")
-# What ansible-runner leaves of a run that has ended, whatever came of it; and what Ansible has said in it.
+# The artifact files with the exit status, which every finished run has, and with Ansible's output.
 STATUS, OUTPUT = "rc", "stdout"
-# The statuses of a run that would have another end elsewhere. Where a machine shuts down, ansible-runner still tells.
+# Statuses caused by the runner and not by the batch. ansible-runner reports one even while its machine shuts down.
 _LOST = {
     b"127": f"{PROGRAM} was not found",
     b"254": f"ansible-runner was asked to stop {PROGRAM}",
@@ -64,7 +64,7 @@ _MOST_SAID = 2000
 
 
 class Job(NamedTuple):
-    """A batch: its number, and the words of its command that follow the playbook's name."""
+    """A batch to run: its number, its playbook and the other ansible-playbook arguments."""
 
     number: int
     playbook: str
@@ -72,7 +72,7 @@ class Job(NamedTuple):
 
 
 def command(runner: str) -> list[str]:
-    """What starts ansible-runner on a machine: that command, or ssh to a name alone. Raises ValueError."""
+    """Return the command that starts a runner's worker. A single word is an SSH destination. Raises ValueError."""
     words = shlex.split(runner)
     if not words:
         raise ValueError("it is empty")
@@ -80,7 +80,7 @@ def command(runner: str) -> list[str]:
 
 
 def mistakes(machines: Sequence[str]) -> list[str]:
-    """Why no batch can be sent to these runners."""
+    """Return the errors that prevent sending batches to these runners."""
     found = []
     if not machines:
         found.append(
@@ -105,7 +105,7 @@ def mistakes(machines: Sequence[str]) -> list[str]:
 
 
 def shares_facts(plugin: str, connection: str, here: Path) -> bool:
-    """Whether other machines may reach this fact cache: it is neither in memory nor in the directory here."""
+    """Return True if runners could share this fact cache: it is neither in memory nor in the directory `here`."""
     name = plugin.rpartition(".")[2]
     if name in FILE_CACHES:
         path = Path(connection)
@@ -114,7 +114,7 @@ def shares_facts(plugin: str, connection: str, here: Path) -> bool:
 
 
 def jobs(folder: Path, here: Path, shared_facts: bool = False) -> list[Job]:
-    """The batches of a folder, with paths that are right wherever the directory here is. Raises MistakesError."""
+    """Return the batches in `folder`, with paths relative to the cluster directory `here`. Raises MistakesError."""
     playbook, batches = plan_in(folder)
     commands = [words[words.index(PROGRAM) + 1 :] for _hosts, words in batches]
     if playbook not in MERGED:
@@ -150,7 +150,7 @@ def _relative(word: str, here: Path) -> str:
 
 
 def without_report(folder: Path, batches: Sequence[Job]) -> list[Job]:
-    """Those that have no report since they were planned; all, for a new round, where each has one."""
+    """Return the batches without a report newer than the plan. If all have one, return all for a new round."""
     planned = (folder / PLAN).stat().st_mtime
     missing = [
         job
@@ -161,7 +161,7 @@ def without_report(folder: Path, batches: Sequence[Job]) -> list[Job]:
 
 
 def report(folder: Path, job: Job) -> Path:
-    """The file in which a batch leaves what it has of its hosts."""
+    """Return the path of a batch's result file."""
     return report_of(folder, job.playbook, job.number)
 
 
@@ -173,10 +173,10 @@ def share(
     tell: Callable[[str], None],
     repeat: bool = True,
 ) -> list[Job]:
-    """Have each batch run by whichever machine is free; returns those that are left when no machine is.
+    """Run each batch on the next free runner. Return the batches that are left if all runners are lost.
 
-    run returns why the machine is lost, "" if it is not; doing says what a batch is at. Without repeat, a lost
-    batch is left to the caller.
+    `run` returns why the runner was lost, or "". `doing` returns a batch's current task. If `repeat` is false, a lost
+    batch is not queued again, and the caller must handle it.
     """
     free, left = deque(runners), deque(batches)
     running: dict[Future[str], tuple[str, Job]] = {}
@@ -197,7 +197,7 @@ def share(
                     tell(
                         f"LOST: {runner}: {why.rstrip('.')}. Its batch {job.number} is queued again."
                     )
-                    # To the end: if it is what ends the machines, the others have run.
+                    # Queue it last, so that the other batches run first in case this one kills its runners.
                     left.append(job)
                 else:
                     free.append(runner)
@@ -209,7 +209,7 @@ def share(
 
 
 class Sender:
-    """Sends a batch with the payload to a machine, and puts its report into the folder of the batches."""
+    """Sends a batch and the payload to a runner, and stores the returned report in the batches directory."""
 
     def __init__(self, folder: Path, root: Path) -> None:
         self._folder = folder
@@ -217,11 +217,11 @@ class Sender:
         self._tasks: dict[int, str] = {}
 
     def doing(self, job: Job) -> str:
-        """The task that a batch is at."""
+        """Return the batch's current task."""
         return self._tasks.get(job.number, "")
 
     def run(self, runner: str, job: Job) -> str:
-        """Run a batch there. Returns why the machine is lost, "" if it is not."""
+        """Run a batch on a runner. Return why the runner was lost, or ""."""
         path = report(self._folder, job)
         path.unlink(missing_ok=True)
         at = partial(self._tasks.__setitem__, job.number)
@@ -238,7 +238,7 @@ class Sender:
 
 
 class GiveUp:
-    """Ends the connection to a runner after so many seconds without output, or when stopped is set."""
+    """A watchdog that kills the connection to a runner after `seconds` without output, or when `stopped` is set."""
 
     def __init__(self, seconds: float, stopped: threading.Event) -> None:
         self._seconds, self._stopped = seconds, stopped
@@ -249,7 +249,7 @@ class GiveUp:
         self._deadline = time.monotonic() + self._seconds
 
     def watch(self, process: subprocess.Popen[bytes]) -> None:
-        """process leads a process group."""
+        """Watch `process`, which must lead its own process group, until it exits."""
         while process.returncode is None:
             stopped = self._stopped.wait(1)
             if process.returncode is None and (stopped or time.monotonic() > self._deadline):
@@ -291,7 +291,7 @@ def send(
                         process.kill()
             if status := files.get(STATUS):
                 return Received(files, _LOST.get(status.strip(), ""))
-        # Its connection ends at any moment.
+        # The connection can break at any time.
         except OSError as exc:
             why = str(exc)
         errors.seek(0)
@@ -310,9 +310,9 @@ def _transmit(stream: BinaryIO, root: Path, job: Job) -> None:
         ident=payload.IDENT,
         playbook=job.playbook,
         cmdline=shlex.join(job.options),
-        # With jsonfile ansible-runner keeps the facts in the run's own folder, whatever else is set.
+        # With jsonfile, ansible-runner overrides the configured cache with one in the run's own directory.
         fact_cache_type="" if needs_facts(job.playbook) else "jsonfile",
-        # All batches share that folder, into which it would write the command line.
+        # Otherwise it would write the command line into the payload directory, which all batches share.
         suppress_env_files=True,
     )
     stream.close()

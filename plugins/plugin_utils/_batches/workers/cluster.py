@@ -92,11 +92,11 @@ class Cluster:
         self._bin, self._config = first.text("bin_dir"), first.text("kube_config_dir")
 
     def states(self) -> dict[str, str]:
-        """The state of each node, by host. Raises HostError."""
+        """Return the state of each node, by host. Raises HostError."""
         return waves.states(self._get("nodes", waves.JSONPATH), self._names)
 
     def spreads(self) -> Spreads:
-        """Raises HostError."""
+        """Return how the ready pods of each workload are spread over the hosts. Raises HostError."""
         return waves.spreads(self._get("pods", waves.PODS_JSONPATH), self._names)
 
     def _get(self, kind: str, jsonpath: str) -> str:

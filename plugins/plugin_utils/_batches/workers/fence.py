@@ -30,7 +30,8 @@ _PARALLEL = 32
 _DIRECTORY = '"$HOME"/.ansible/k8n-fence'
 
 # Status 255 makes the host unreachable, which failed_when and ignore_errors cannot hide. The trap keeps the lock until
-# the command ends, and daemons do not inherit it. Async tasks, such as drains, outlive it: their directory is noted.
+# the command ends, and daemons do not inherit it. Async tasks, such as drains, outlive the lock, so their temporary
+# directory is recorded in the token file.
 _GUARD = (
     f"token={_DIRECTORY}/$1; trap : HUP; "
     'if [ -f "$token" ] && command exec 9<"$token" && flock -s 9 && renewed=$(stat -c %Y "$token") && '
@@ -74,7 +75,7 @@ def _wait() -> str:
 
 
 class Fence:
-    """The token of one attempt at a batch. execute runs a script on a host, and raises HostError."""
+    """The fencing token for one attempt at a batch. `execute` runs a script on a host, and raises HostError."""
 
     def __init__(
         self, run: str, number: int, hosts: Sequence[str], execute: Callable[[str, str], str]
@@ -85,12 +86,15 @@ class Fence:
         self._renewals = threading.Semaphore(_PARALLEL)
 
     def ssh(self) -> str:
-        """The runner's ssh executable. File transfers bypass it, but only reach Ansible's temporary directory."""
+        """Return the ssh wrapper script for the runner.
+
+        File transfers bypass it, but they only write to Ansible's temporary directory.
+        """
         guard = shlex.join(["/bin/sh", "-c", _GUARD, "sh", self.token])
         return _SSH.replace("GUARD", shlex.quote(guard))
 
     def grant(self) -> dict[str, str]:
-        """Fence what earlier runs left, then create the token and keep it fresh. Returns errors by host."""
+        """Revoke the tokens of earlier runs, then create this token and keep renewing it. Return errors by host."""
         script = (
             f"umask 077; flock -V >/dev/null && mkdir -p {_DIRECTORY} && cd {_DIRECTORY} || exit; "
             f'for token in *; do case $token in {self._run}-*) continue;; esac; token="${{token%.revoked}}"; '
@@ -99,13 +103,13 @@ class Fence:
 
         def grant(host: str) -> None:
             self._execute(host, script)
-            # One each, so that a host that reboots does not delay the others.
+            # One thread per host, so that a rebooting host does not delay the others.
             threading.Thread(target=self._renew, args=(host,), daemon=True).start()
 
         return self._on_all(grant)
 
     def revoke(self) -> dict[str, str]:
-        """Returns when the batch's commands have ended, with an error for each host where that is not proven."""
+        """Revoke the token and wait until the batch's commands have ended. Return errors for unconfirmed hosts."""
         self._revoked.set()
         revoke = f"token={_DIRECTORY}/{self.token}; {_REVOKE}"
         self._on_all(lambda host: self._execute(host, f"{revoke}true"))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The variables with which apply uses runners."""
+"""The variables that configure apply's use of runners."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ _DEFAULT_SIZE = 100
 
 
 class Options(NamedTuple):
-    """size is in hosts per batch."""
+    """The runners, and the maximum number of hosts per batch."""
 
     runners: list[str]
     size: int
 
 
 def read(values: Values) -> Options:
-    """Raises RefusedError."""
+    """Read and validate the options. Raises RefusedError."""
     given = values.get(RUNNERS)
     names = given.split(",") if isinstance(given, str) else given
     if isinstance(names, list) and all(isinstance(name, str) for name in names):

@@ -47,7 +47,7 @@ _ADDRESSES = re.compile(r"main_|ansible_(default|all)_ipv")
 
 
 def cached_facts(hosts: Sequence[str], directory: str | None) -> dict[str, Mapping[str, Any]]:
-    """What the child runs have cached: in the directory, or else in the configured cache."""
+    """Return the facts that child runs have cached in `directory`, or else in the configured cache."""
     cache = (
         cache_loader.get("jsonfile", _uri=directory)
         if directory
@@ -57,7 +57,7 @@ def cached_facts(hosts: Sequence[str], directory: str | None) -> dict[str, Mappi
 
 
 class Package:
-    """What the batches of a step share."""
+    """Builds the payload of each batch from the data that all batches of a step share."""
 
     def __init__(
         self,
@@ -73,7 +73,10 @@ class Package:
     def write(
         self, root: Path, reached: Collection[str], extra: Mapping[str, Any], ssh: str
     ) -> None:
-        """reached are the hosts that the batch connects to; ssh is the fence's script. Raises OSError."""
+        """Write a batch's payload into `root`. Raises OSError.
+
+        `reached` lists the hosts that the batch connects to. `ssh` is the fence's wrapper script.
+        """
         project = root / "project"
         project.mkdir()
         keys: dict[str, str] = {}
@@ -99,7 +102,10 @@ class Package:
         payload.complete(root, self._code, given)
 
     def _write_facts(self, directory: Path, reached: Collection[str]) -> None:
-        """Kubespray needs the addresses of the other hosts, but not their environment or devices."""
+        """Write the fact cache. For hosts outside the batch, keep only addresses and scalar facts.
+
+        Kubespray needs their addresses, but not their environment or devices.
+        """
         with self._loading:
             cache = cache_loader.get("jsonfile", _uri=str(directory), _prefix=_PREFIX)
         for host, facts in self._facts.items():

@@ -46,7 +46,10 @@ _ENVIRONMENT = (
 def of_task(
     parent: Parent, task: Any, loader: Any, task_vars: Mapping[str, Any], directory: Path
 ) -> Remote | None:
-    """None unless the command line or the import names runners. In the inventory they are for run_batches."""
+    """Return a Remote if the command line or the playbook import names runners, otherwise None.
+
+    Runners that are set in the inventory apply only to run_batches.
+    """
     values = Values(task_vars, loader)
     named = {**parent.variables, **parent.extra_vars}.get(options.RUNNERS)
     if not named or values.get(options.RUNNERS) in ("", []):
@@ -55,7 +58,7 @@ def of_task(
 
 
 class Remote:
-    """The Runners of _lifecycle.context."""
+    """Implements the Runners interface of _lifecycle.context."""
 
     def __init__(
         self, parent: Parent, manager: Any, loader: Any, given: options.Options, directory: Path
@@ -65,7 +68,7 @@ class Remote:
         self.groups: Mapping[str, Sequence[str]] = manager._inventory.get_groups_dict()
 
     def prepare(self, work: OnRunners) -> Callable[[], int] | None:
-        """A function that does the work, or None if it has to run locally. Both raise RefusedError."""
+        """Return a function that does the work on runners, or None if it must run locally. Both raise RefusedError."""
         try:
             if (root := collection.find()) is None:
                 raise collection.KubesprayError(collection.not_installed())
@@ -84,7 +87,7 @@ class Remote:
         return partial(self._run, work, cluster, needed, limits)
 
     def _limits(self, work: OnRunners) -> list[int]:
-        # A play keyword does not see the inventory's variables.
+        # Ignore the inventory, as Ansible does when it evaluates the play keyword `serial`.
         given = {
             "serial": waves.DEFAULT_SERIAL,
             **self._parent.variables,
@@ -142,7 +145,10 @@ class Remote:
 def _supervise(
     make: Callable[[Callable[[str], None]], rollout.Rollout], main: int, lifeline: int, output: int
 ) -> int:
-    """In its own process, so that it fences the batches even if apply is killed. The lock waits for it."""
+    """Run the rollout in a separate process, so that it fences the batches even if apply is killed.
+
+    The cluster lock is held until this process exits.
+    """
     Display().set_queue(None)
     descriptor = streams.STANDARD[1] if streams.is_direct() else output
 

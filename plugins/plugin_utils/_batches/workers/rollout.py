@@ -45,7 +45,10 @@ _COLOR = re.compile(r"\x1b\[[\d;]*m")
 
 @dataclass
 class Rollout:
-    """limits are those of waves.limits(), if the work drains nodes. arguments are added to each batch's command."""
+    """Runs the batches of one step.
+
+    `limits` comes from waves.limits() if the work drains nodes. `arguments` are added to each batch's command.
+    """
 
     work: OnRunners
     options: Options
@@ -86,7 +89,7 @@ class Rollout:
         return 0
 
     def _note(self, wave: list[str]) -> None:
-        """Batches have neither the operation's record nor its journal."""
+        """Update the operation record and the journal, which the batches themselves cannot reach."""
         with operation.editing(self.directory) as record:
             if record.upgrade and self.work.drains:
                 record.upgrade.done = sorted({*record.upgrade.done, *self._done})
@@ -147,7 +150,7 @@ class Rollout:
         )
 
     def _run_batch(self, variables: Mapping[str, object], runner: str, job: runners.Job) -> str:
-        """Returns why the runner is lost, or an empty string."""
+        """Run one fenced batch. Return why the runner was lost, or ""."""
         hosts = self._batches[job.number]
         reached = [*hosts, *self.cluster.shared]
         token = fence.Fence(self._id, job.number, reached, self.cluster.execute)

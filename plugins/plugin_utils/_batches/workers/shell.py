@@ -29,7 +29,7 @@ _MOST_ERROR = 300
 
 
 class Shell:
-    """passwords are the SSH and become passwords that were typed, as passwords.typed() returns them."""
+    """Runs scripts on hosts. `passwords` holds the prompted SSH and become passwords, from passwords.typed()."""
 
     def __init__(self, passwords: Mapping[str, Any]) -> None:
         keywords = {
@@ -43,7 +43,7 @@ class Shell:
         self._loading = threading.Lock()
 
     def add(self, host: str, values: Values) -> None:
-        """Note how the host is reached. Raises UnsupportedError."""
+        """Register a host's connection and become options. Raises UnsupportedError."""
         kind = values.text("ansible_connection") or context.CLIARGS["connection"]
         if kind not in ("ssh", "ansible.builtin.ssh"):
             raise UnsupportedError(f"{host} uses the connection {kind}, and runners need ssh")
@@ -66,7 +66,7 @@ class Shell:
         return connection
 
     def run(self, host: str, script: str, as_root: bool = False) -> str:
-        """Its standard output. Safe to call from threads. Raises HostError."""
+        """Run a script on a host and return its stdout. Thread-safe. Raises HostError."""
         try:
             with self._loading:
                 connection = self._connection(host)
@@ -82,7 +82,7 @@ class Shell:
         except (AnsibleError, OSError) as exc:
             raise HostError(printable(" ".join(str(exc).split()))) from exc
         if code:
-            # With become there is a terminal, which merges the streams.
+            # With become, SSH allocates a terminal, which merges stderr into stdout.
             text = " ".join((output + errors).decode(errors="replace").split())
             raise HostError(printable(text[-_MOST_ERROR:] or f"exit status {code}"))
         return str(output.decode(errors="replace"))

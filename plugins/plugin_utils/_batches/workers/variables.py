@@ -27,8 +27,8 @@ from ..._text.outside import is_vaulted
 
 KEY_FILES = ("ansible_private_key_file", "ansible_ssh_private_key_file")
 CERTIFICATE_KEY = "kubeadm_certificate_key"
-# playbooks/kubespray.yml uploads the certificates if the first control plane host has this. A runner must not: the
-# control node does it for the whole wave. Kubespray itself reads only the worker's value.
+# playbooks/kubespray.yml uploads the certificates if this variable is set on the first control plane host. It is
+# removed there, because the control node uploads them once per wave. Kubespray itself reads only the worker's value.
 _STARTS_UPLOAD = "etcd_deployment_type"
 # A role that is not listed counts as running on workers.
 _NOT_ON_WORKERS = re.compile(
@@ -45,11 +45,11 @@ _NEVER = {
 
 
 class UnsupportedError(Exception):
-    """Why the step has to run on the control node."""
+    """The step cannot run on runners. The message gives the reason."""
 
 
 def read_on_workers(kubespray: Path) -> set[str]:
-    """Every word in the roles that run on workers. Raises OSError."""
+    """Return every word in the roles that run on workers, as a superset of the variables they read. Raises OSError."""
     found = set()
     for path, text in variable_names.code(kubespray).items():
         relative = path.relative_to(kubespray)
@@ -57,14 +57,18 @@ def read_on_workers(kubespray: Path) -> set[str]:
             continue
         code = _COMMENT.sub("", text)
         if "defaults" in relative.parts:
-            # Some defaults are read by a computed name. A secret counts only if something refers to it.
+            # Keep all default names, since some are read by a computed name. Keep a secret only if other code refers to
+            # it.
             code = _DEFINITION.sub(lambda name: "" if secrets.in_name(name[1]) else name[0], code)
         found.update(re.findall(r"\w+", code))
     return found
 
 
 class Variables:
-    """hosts has the variables that the user set; extra names the extra variables. Raises UnsupportedError."""
+    """The user's variables that a batch needs. Raises UnsupportedError.
+
+    `hosts` holds each host's variables, `extra` the names of the extra variables, and `read` the words in the roles.
+    """
 
     def __init__(
         self, hosts: Mapping[str, Values], extra: Collection[str], read: Collection[str]
@@ -80,7 +84,7 @@ class Variables:
             for host, values in hosts.items():
                 for name in names & defined[host]:
                     self._hosts[host][name] = _portable(name, values.raw(name), values, referenced)
-                    # The audit compares the waivers of all hosts.
+                    # k8n_ variables never count as secret, because the audit compares the waivers of all hosts.
                     if not name.startswith("k8n_") and _is_credential(name, values.raw(name)):
                         self._secret[host].add(name)
             names = referenced & unseen
@@ -96,7 +100,10 @@ class Variables:
         reached: Collection[str],
         send_key: Callable[[str], str],
     ) -> dict[str, Any]:
-        """All hosts, with credentials only for those in reached. send_key gives a key file's path on the runner."""
+        """Return an inventory of all hosts, with credentials only for those in `reached`.
+
+        `send_key` copies a key file into the payload and returns its path on the runner.
+        """
         hosts = {
             host: {
                 name: send_key(value) if name in KEY_FILES and value else value
@@ -111,7 +118,7 @@ class Variables:
         for group, members in groups.items():
             if group != "ungrouped":
                 found.setdefault(group, {"hosts": dict.fromkeys(members)})
-        # Each value stays defined once per host, so group precedence plays no part.
+        # Move common values into group vars. Each stays defined once per host, so group precedence does not matter.
         for group in ("k8s_cluster", "kube_node"):
             if members := groups.get(group, ()):
                 found[group]["vars"] = _common([hosts[host] for host in members])
@@ -122,7 +129,7 @@ class Variables:
 
 
 def _is_credential(name: str, value: object) -> bool:
-    """Not an encrypted address, for example: Kubespray reads those of hosts outside the batch."""
+    """Return True for a credential. An encrypted address is not one: Kubespray needs it for hosts outside the batch."""
     return is_secret(name, value) and (secrets.in_name(name) or isinstance(value, (Mapping, list)))
 
 
@@ -135,9 +142,10 @@ def _common(hosts: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
 
 
 def _portable(name: str, value: Any, values: Values | None, referenced: set[str]) -> Any:
-    """JSON data. Templates stay, since they may use facts, unless they have a lookup or select a login credential.
+    """Convert a variable to JSON data for a runner, and add the words in its templates to `referenced`.
 
-    values is None within a result, which must not become a template.
+    Templates stay unrendered, since they may use facts, unless they contain a lookup or define a login credential.
+    `values` is None inside an already rendered result, which must not be treated as a template again.
     """
     if isinstance(value, Mapping):
         return {str(key): _portable(name, each, values, referenced) for key, each in value.items()}

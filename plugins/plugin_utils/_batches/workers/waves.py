@@ -32,7 +32,7 @@ READY, NOT_READY, CORDONED, ABSENT = "Ready", "not Ready", "cordoned", "not regi
 
 
 class Wave(NamedTuple):
-    """If hosts is empty, nothing may start until the hosts in waits_for recover."""
+    """The hosts to run next. If `hosts` is empty, nothing may start until the hosts in `waits_for` recover."""
 
     hosts: list[str]
     waits_for: list[str]
@@ -48,7 +48,7 @@ def states(output: str, node_names: Mapping[str, str]) -> dict[str, str]:
 
 
 def spreads(output: str, node_names: Mapping[str, str]) -> Spreads:
-    """From kubectl's output for PODS_JSONPATH."""
+    """Return how workloads are spread over the hosts, from kubectl's output for PODS_JSONPATH."""
     found = spread(
         (
             node,
@@ -63,9 +63,10 @@ def spreads(output: str, node_names: Mapping[str, str]) -> Spreads:
 def to_add(
     pending: Sequence[str], lost: Collection[str], live: Mapping[str, str], new: Collection[str]
 ) -> Wave:
-    """A lost batch is repeated on the condition that plan has: the existing nodes are Ready.
+    """Return the next wave of workers to add. A lost batch is repeated only if all existing nodes are Ready.
 
-    Its registered nodes run again too, because Kubespray sets labels and taints after the join.
+    This is the same condition as in plan. The batch's registered nodes run again too, because Kubespray sets labels and
+    taints after the join.
     """
     unhealthy = [host for host in live if live[host] in (NOT_READY, ABSENT) and host not in new]
     return Wave([], unhealthy) if lost and unhealthy else Wave([*pending], [])
@@ -78,19 +79,22 @@ def to_upgrade(
     limit: int,
     known: Spreads,
 ) -> Wave:
-    """Every unavailable node counts against the limit. Those that a lost batch left behind go first."""
+    """Return the next wave to upgrade, starting with the unfinished hosts of lost batches.
+
+    Every unavailable node counts against `limit`.
+    """
     unavailable = [host for host in live if live[host] != READY]
     unfinished = [host for host in pending if host in lost and live[host] in (NOT_READY, CORDONED)]
     available = [host for host in pending if live[host] == READY]
     size = len(unfinished) + max(0, limit - len(unavailable))
     candidates = [*unfinished, *available] if size > len(unfinished) else unfinished
     wave = next(chosen(candidates, [size], known), [])
-    # An unfinished host that must wait is still unavailable.
+    # An unfinished host that is not in this wave still counts as unavailable.
     return Wave(wave[: size - len({*unfinished} - {*wave})], unavailable)
 
 
 def split(hosts: Sequence[str], runners: int, size: int) -> list[Sequence[str]]:
-    """Even batches of the first hosts."""
+    """Split the hosts evenly into at most one batch per runner. Hosts that exceed `size` are left for later."""
     taken = hosts[: runners * size]
     count = min(runners, len(taken))
     return [taken[len(taken) * n // count : len(taken) * (n + 1) // count] for n in range(count)]

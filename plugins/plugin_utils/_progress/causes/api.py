@@ -19,7 +19,7 @@ from .model import CLOCK, PREFLIGHT, VERIFY, Known, playbook
 _ROLES = r"/roles/(kubernetes|network_plugin|win_nodes|upgrade|remove|recover|etcd)"
 
 TABLE = (
-    # First, because these quote TLS and connection errors that are the webhook's.
+    # This entry comes first, because a webhook failure quotes TLS and connection errors that would match later ones.
     Known(
         r"failed calling webhook",
         "The API server is running, but its call to an admission webhook failed.",

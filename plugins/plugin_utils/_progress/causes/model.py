@@ -23,8 +23,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 class Known:
     """One cause of a failure. Causes that need different fixes get separate entries.
 
-    message, task and path are regular expressions for the module's output, the task name and its file; an empty one
-    matches everything. fix may be a Fix. normal marks a failure that a successful run ignores.
+    `message`, `task` and `path` are regular expressions for the module's output, the task name and its file; an empty
+    one matches everything. `fix` may be a Fix. `normal` marks a failure that a successful run ignores.
     """
 
     message: str
