@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""All checks of the collection. `nox -l` lists them; `make test` runs those marked with a star there."""
+"""The nox sessions. `nox -l` lists them, and marks with a star those that `make test` runs."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from _environment import (
 )
 
 REQUIREMENTS = Path("tests") / "requirements"
-# The ansible-cores and the control node's Pythons that this collection is tested with, as far as they go together.
+# The tested Python versions of the control node. CORES maps each ansible-core to those that it supports.
 PYTHONS = range(11, 14)
 CORES = {
     core: [f"3.{minor}" for minor in PYTHONS if low <= minor <= high]
@@ -41,12 +41,12 @@ KUBESPRAYS = ["v2.29.0", "v2.30.0", "v2.31.0", "master"]
 
 
 def pyenv() -> Path:
-    """Where pyenv keeps its Pythons: above the command, which need not be in this user's HOME."""
+    """Return pyenv's root directory. Derive it from the pyenv command, which may be outside this user's HOME."""
     command = shutil.which("pyenv")
     return Path(command).resolve().parents[1] if command else Path.home() / ".pyenv"
 
 
-# antsibull-nox asks ansible-galaxy; Pythons that pyenv keeps are found as well, and what is missing is skipped.
+# antsibull-nox needs ansible-galaxy from .venv. Add pyenv's Pythons too; a session whose Python is missing is skipped.
 os.environ["PATH"] = os.pathsep.join(
     [
         str(ROOT / ".venv" / "bin"),
@@ -54,24 +54,24 @@ os.environ["PATH"] = os.pathsep.join(
         *(str(path) for path in sorted(pyenv().glob("versions/3*/bin"))),
     ]
 )
-# Most of what a session installs is never imported: Python compiles the rest when it is, and has to keep that.
+# Most installed files are never imported, so let Python compile and cache byte code on import instead of pip.
 os.environ["PIP_COMPILE"] = "no"
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
 nox.options.error_on_missing_interpreters = False
-# A second run does not make them anew; pip brings what is pinned differently meanwhile.
+# Reuse the venvs. pip still updates the packages whose pins have changed.
 nox.options.reuse_venv = "yes"
-_not_run.say_at_exit()
+_not_run.print_at_exit()
 
 WANTED_CORE = wanted_core()
 NEWEST_CORE = list(CORES)[-1]
 THIS_PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
 WITHOUT_HOSTS = [
-    # What fails most often is said at once. Then the longest, so that none is left alone in the end.
+    # First the sessions that fail most often. Then the longest, so that no core is idle at the end.
     "lint",
     "types",
     "sanity-source",
     f"units(python='{THIS_PYTHON}', core='{WANTED_CORE}')",
-    # `pip install ansible-core`, as the README has it, brings the newest.
+    # The README's `pip install ansible-core` installs the newest release.
     "units-newest",
     # The oldest Python of the hosts. The sessions above cover newer ones, and `make test-all` those in between.
     f"units-host-{HOST_PYTHONS[0]}",
@@ -84,7 +84,7 @@ WITHOUT_HOSTS = [
     "extra-checks",
 ]
 # The binaries come first, because some unit tests run etcd.
-# Those with hosts take turns: after Ctrl-C nox kills a parallel session before it has taken its lab down.
+# Sessions with hosts run one at a time: after Ctrl-C, nox kills a parallel session before it has removed its lab.
 nox.options.sessions = ["e2e-place", "without-hosts", "molecule", "integration", "demo"]
 NO_KUBESPRAY = (
     "Kubespray is not on this machine and could not be fetched. From a git checkout of it: "
@@ -125,7 +125,7 @@ add_sanity(
 
 @nox.session(name="without-hosts", venv_backend="none")
 def without_hosts(session: nox.Session) -> None:
-    """Lint, types, docs, build, units, fuzz and sanity, three at a time: alone, most of them leave a core idle."""
+    """Lint, types, docs, build, units, fuzz and sanity, three at a time, because most of them use only one core."""
     session.run(
         sys.executable, "-m", "nox", "--parallel", "3", "--allow-parallel", "-s", *WITHOUT_HOSTS,
         external=True,
@@ -142,7 +142,7 @@ def types(session: nox.Session) -> None:
 
 @nox.session(name="docs-site")
 def docs_site(session: nox.Session) -> None:
-    """The documentation as a site, in .cache/docs-site/html: a link to nothing ends the build. Asks no web."""
+    """Build the documentation site offline in .cache/docs-site/html. A broken link fails the build."""
     session.install("-q", "-r", str(REQUIREMENTS / "docs-site.txt"))
     source, site = ROOT / ".cache" / "docs-site" / "source", ROOT / ".cache" / "docs-site" / "html"
     shutil.rmtree(source.parent, ignore_errors=True)
@@ -169,9 +169,9 @@ def docs_site(session: nox.Session) -> None:
 
 @nox.session(name="ansible-lint")
 def ansible_lint(session: nox.Session) -> None:
-    """ansible-lint, through what is imported of Kubespray, too."""
+    """ansible-lint, including the playbooks that import Kubespray."""
     session.install("-q", "-r", str(REQUIREMENTS / "ansible-lint.txt"))
-    # Their syntax cannot be checked without what they import.
+    # The syntax check of a file that imports Kubespray fails if Kubespray is missing.
     left_out = [] if installed_kubespray() else importing_kubespray(session)
     if left_out:
         _not_run.note(f"ansible-lint of {', '.join(left_out)}: {NO_KUBESPRAY}")
@@ -194,15 +194,15 @@ def importing_kubespray(session: nox.Session) -> list[str]:
     "python,core", [(python, core) for core, pythons in CORES.items() for python in pythons]
 )
 def units(session: nox.Session, core: str) -> None:
-    """Unit tests of the control node's and the hosts' side with one ansible-core."""
+    """All unit tests on one ansible-core."""
     run_units(session, core)
 
 
 @nox.session(name="units-newest", python=CORES[NEWEST_CORE][-1], default=False)
 def units_newest(session: nox.Session) -> None:
-    """Unit tests on the newest ansible-core, without most of what runs on Kubespray's ansible-core."""
+    """Unit tests on the newest ansible-core, except those of code that runs only on Kubespray's ansible-core."""
     packages = ("_checks", "_kubespray/assertions", "_kubespray/settings", "_lifecycle", "_live")
-    # In a cluster directory, these run under Kubespray's ansible-core.
+    # In a cluster directory, these actions run under Kubespray's ansible-core.
     actions = (
         "cluster_reset", "download_probe", "kubespray_assertions", "kubespray_settings", "mirror_check",
         "peer_probe", "preflight_report", "through_proxy",
@@ -232,16 +232,16 @@ def run_units(session: nox.Session, core: str, *options: str) -> None:
         _not_run.note_skipped(report)
 
 
-# virtualenv makes none for Python 3.8 any more.
+# Use venv, because virtualenv no longer supports Python 3.8.
 @nox.session(name="units-host", python=HOST_PYTHONS, venv_backend="venv", default=False)
 def units_host(session: nox.Session) -> None:
-    """Unit tests of the hosts' side on the old Pythons that hosts have, without Ansible."""
+    """Unit tests of module_utils on the older Python versions of hosts, without Ansible."""
     session.install("-q", "-r", str(REQUIREMENTS / "units-host.txt"))
     run_pytest(session, "tests/unit/plugins/module_utils")
 
 
 def chosen(session: nox.Session, tests: str) -> list[str]:
-    """These tests and what was given after `--`, or only those that it names among them."""
+    """Return the arguments after `--`, preceded by the path `tests` unless they select tests within it."""
     named = any(word.startswith(tests) for word in session.posargs)
     return [*([] if named else [tests]), *session.posargs]
 
@@ -249,24 +249,24 @@ def chosen(session: nox.Session, tests: str) -> list[str]:
 def run_pytest(session: nox.Session, tests: str, *options: str) -> None:
     session.run(
         "python", "-m", "pytest", "-q", "-p", "no:cacheprovider", "-n", "auto",
-        # The slow tests, those of playbooks, stand together: else one worker gets them all, and the other ends early.
+        # The slow playbook tests are adjacent, so without work stealing one worker would get all of them.
         "--dist", "worksteal", *options, *chosen(session, tests),
         env={
             "PYTHONPATH": str(this_collection_alone()),
-            # From ansible-core 2.19 on Ansible imports what a new cryptography warns of, on each command's stderr.
+            # With ansible-core 2.19 and later, a recent cryptography prints this warning in every Ansible command.
             "PYTHONWARNINGS": "ignore:DSA is deprecated",
         },
     )  # fmt: skip
 
 
 @nox.session(default=False)
-# The test of every change has the same inputs each time: what it finds, the change has brought.
+# `make test` uses a fixed seed, so that a new failure comes from the change and not from new inputs.
 @nox.parametrize(
     "bound",
     [nox.param(("--seconds", "60", "--seed", "1"), id="minute"), nox.param((), id="all")],
 )
 def fuzz(session: nox.Session, bound: tuple[str, ...]) -> None:
-    """Strange inputs for all that hosts, peers, files and users can hand us: 100,000 of them, or one minute."""
+    """Fuzz the code that reads input from hosts, peers, files and users: 100,000 inputs, or one minute."""
     session.install("-q", f"ansible-core~={WANTED_CORE}.0", "-r", str(REQUIREMENTS / "units.txt"))
     session.run(
         "python",
@@ -279,7 +279,7 @@ def fuzz(session: nox.Session, bound: tuple[str, ...]) -> None:
 
 @nox.session(default=False)
 def mutants(session: nox.Session) -> None:
-    """Faults put into a copy, one at a time: the tests notice 19 of 20. `-- 7 12` runs those alone."""
+    """Mutation tests: the unit tests must catch 19 of 20 mutants. `-- 7 12` runs only those two."""
     session.install("-q", f"ansible-core~={WANTED_CORE}.0", "-r", str(REQUIREMENTS / "units.txt"))
     session.run("python", "tests/mutants/run.py", *session.posargs)
 
@@ -296,7 +296,7 @@ def molecule(session: nox.Session) -> None:
 
 @nox.session(venv_backend="none", default=False)
 def integration(session: nox.Session) -> None:
-    """Our playbooks, and Kubespray's own, on real hosts; three files at a time, each with labs of its own."""
+    """This collection's and Kubespray's playbooks on lab hosts; three files at a time, each with its own labs."""
     report = ROOT / ".cache" / "integration.xml"
     report.unlink(missing_ok=True)
     try:
@@ -310,7 +310,7 @@ def integration(session: nox.Session) -> None:
 @nox.session(name="integration-core", default=False)
 @nox.parametrize("python,core", [(pythons[0], core) for core, pythons in CORES.items()])
 def integration_core(session: nox.Session, core: str) -> None:
-    """The same with another ansible-core, but for the tests of an installed Kubespray, which takes only its own."""
+    """Integration tests on another ansible-core, except those that need Kubespray, which accepts only one version."""
     pins = (REQUIREMENTS / "controller.txt").read_text(encoding="utf-8").splitlines()
     others = [pin for pin in pins if not pin.startswith(("#", "ansible==", "molecule=="))]
     # The package ansible 11 has ansible-core 2.18, and so on.
@@ -327,17 +327,17 @@ def run_integration(session: nox.Session, python: str, env: dict[str, str], *opt
 
 @nox.session(venv_backend="none", default=False)
 def e2e(session: nox.Session) -> None:
-    """Addresses to Ready nodes by the real Kubespray, in a closed place: tests/e2e/README.md. Writes .cache/e2e.md."""
+    """Air-gapped end-to-end tests with the real Kubespray; see tests/e2e/README.md. Writes .cache/e2e.md."""
     try:
         run_e2e(session, "tests/e2e")
     finally:
-        # One test that fails does not cost what hours of others have measured.
+        # Write the measurements even if a test failed, because the others took hours.
         session.run(str(ROOT / ".venv/bin/python"), "tests/e2e/_measured.py", external=True)
 
 
 @nox.session(name="e2e-place", venv_backend="none", default=False)
 def e2e_place(session: nox.Session) -> None:
-    """The programs and images of the closed place, where the cache lacks them; the tests make them, too."""
+    """Build the air-gapped mirror's binaries and images unless they are cached. The tests also do this on demand."""
     if missing := lacks_for_e2e():
         session.skip(missing)
     session.run(
@@ -348,13 +348,13 @@ def e2e_place(session: nox.Session) -> None:
 
 @nox.session(name="e2e-one", venv_backend="none", default=False)
 def e2e_one(session: nox.Session) -> None:
-    """One address to a Ready node, the main job in the least time; skipped where Kubespray or Go is missing."""
+    """Deploy a cluster on one host, the shortest end-to-end test; skipped if Kubespray or Go is missing."""
     deploy(session, "tests/e2e/test_one_host.py")
 
 
 @nox.session(venv_backend="none", default=False)
 def demo(session: nox.Session) -> None:
-    """The demo to Ready nodes, checked from the cluster; skipped if Kubespray or Go is missing."""
+    """Run the demo and check the resulting cluster; skipped if Kubespray or Go is missing."""
     deploy(session, "tests/e2e/test_demo.py")
 
 
@@ -383,7 +383,7 @@ def vm(session: nox.Session) -> None:
 
 
 def lacks_for_e2e() -> str | None:
-    """What this machine lacks for a real cluster, with its cure; None where it has everything."""
+    """Return what this machine lacks to deploy a cluster and how to install it, or None."""
     if not installed_kubespray():
         return NO_KUBESPRAY
     missing: str | None = runpy.run_path("tests/e2e/_programs.py")["missing_toolchain"]()
@@ -398,9 +398,9 @@ def run_e2e(session: nox.Session, tests: str) -> None:
 
 
 def with_kubespray(session: nox.Session, kubespray: str) -> dict[str, str]:
-    """Install what that Kubespray asks for, and return the environment in which it is the one that Ansible finds.
+    """Install that Kubespray release's requirements, and return an environment in which Ansible finds it.
 
-    Skips where it is not in ~/.ansible/kubespray/VERSION.
+    Skips the session if the release is not in ~/.ansible/kubespray/VERSION.
     """
     collections = Path.home() / ".ansible" / "kubespray" / kubespray
     installed = collections / "ansible_collections" / "kubernetes_sigs" / "kubespray"
@@ -410,7 +410,7 @@ def with_kubespray(session: nox.Session, kubespray: str) -> dict[str, str]:
         )
     session.install("-q", "-r", str(installed / "requirements.txt"), "pytest", "pyyaml")
     environment = ansible_environment()
-    # It comes first, because tests/setup.sh installs the default Kubespray in COLLECTIONS.
+    # This release comes first, because tests/setup.sh installs the default Kubespray in COLLECTIONS.
     environment["ANSIBLE_COLLECTIONS_PATH"] = f"{collections}{os.pathsep}{COLLECTIONS}"
     return environment
 
@@ -418,7 +418,7 @@ def with_kubespray(session: nox.Session, kubespray: str) -> dict[str, str]:
 @nox.session(default=False)
 @nox.parametrize("kubespray", KUBESPRAYS)
 def gates(session: nox.Session, kubespray: str) -> None:
-    """The audit against each Kubespray's own checks, run for real; prints the table of checks and versions.
+    """Compare the audit with real runs of each Kubespray's assertions; prints a table of checks and versions.
 
     Install a version for it with: ansible-galaxy collection install --no-deps
     -p ~/.ansible/kubespray/VERSION git+https://github.com/kubernetes-sigs/kubespray.git,VERSION
@@ -432,7 +432,7 @@ def gates(session: nox.Session, kubespray: str) -> None:
 
 @nox.session(name="gates-of-many", venv_backend="none", default=False)
 def gates_of_many(session: nox.Session) -> None:
-    """Kubespray's own checks on what ip_list makes of 200 addresses, too: five minutes of two cores."""
+    """Run Kubespray's assertions on ip_list inventories of up to 200 hosts; five minutes on two cores."""
     session.run(
         str(ROOT / ".venv/bin/python"), "-m", "pytest", "-p", "no:cacheprovider",
         "tests/integration/test_inventories.py", *session.posargs,
@@ -443,7 +443,7 @@ def gates_of_many(session: nox.Session) -> None:
 @nox.session(name="e2e-online", default=False)
 @nox.parametrize("kubespray", KUBESPRAYS)
 def e2e_online(session: nox.Session, kubespray: str) -> None:
-    """Machines with internet to Ready nodes and back: tests/e2e/README.md. A missing Kubespray is fetched from git."""
+    """Deploy and reset on machines with internet access; see tests/e2e/README.md. Fetches a missing Kubespray."""
     collections = Path.home() / ".ansible" / "kubespray" / kubespray
     if not collections.is_dir():
         session.run(
@@ -460,7 +460,7 @@ def e2e_online(session: nox.Session, kubespray: str) -> None:
 @nox.session(venv_backend="none", default=False)
 @nox.parametrize("kubespray", KUBESPRAYS)
 def controller(session: nox.Session, kubespray: str) -> None:
-    """The control node installed with each Kubespray and each Python of this machine; prints the table.
+    """Run the controller role with each Kubespray and each local Python; prints a table of the results.
 
     Needs Kubespray's repository: `make setup` fetches it, or takes it from K8N_KUBESPRAY_CHECKOUT.
     """
@@ -473,10 +473,10 @@ def controller(session: nox.Session, kubespray: str) -> None:
 
 @nox.session(name="execution-environment", default=False)
 def execution_environment(session: nox.Session) -> None:
-    """The image for ansible-navigator and ansible-runner, built from Debian, and a real host to Ready in it."""
+    """Build the Debian image for ansible-navigator and ansible-runner, and deploy one host from inside it."""
     session.install("-q", "-r", str(REQUIREMENTS / "execution-environment.txt"))
     session.run(
-        # Behind .venv, whose Ansible fits Kubespray and says what that downloads.
+        # .venv comes first: the test lists Kubespray's downloads with the ansible-core that Kubespray requires.
         "env", f"PATH={os.environ['PATH']}{os.pathsep}{session.bin}",
         "python", "-m", "pytest", "-p", "no:cacheprovider",
         *chosen(session, "tests/integration/test_execution_environment.py"),
@@ -486,7 +486,7 @@ def execution_environment(session: nox.Session) -> None:
 
 @nox.session(venv_backend="none", default=False)
 def bench(session: nox.Session) -> None:
-    """Benchmarks, each as ratios in one run: changes (the default), upgrade, runners, checks or many."""
+    """Benchmarks, each reported as ratios within one run: changes (the default), upgrade, runners, checks or many."""
     many = "kubespray/bench.py many many-far --rounds 1"
     suites = {
         "changes": ["kubespray/changes.py"],

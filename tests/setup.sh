@@ -1,9 +1,9 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Makes a new Debian 12 or 13 machine ready for `make demo` and `make test`: system packages, a venv with pinned
-# requirements, and Kubespray: its repository from $K8N_KUBESPRAY_CHECKOUT, from ~/.ansible/kubespray/git or from the web,
-# the collection from the user's collections path or else out of that repository. A second run does nothing.
+# Prepares a Debian 12 or 13 machine for `make demo` and `make test`: system packages, a venv with pinned requirements,
+# and Kubespray. Kubespray's repository comes from $K8N_KUBESPRAY_CHECKOUT, ~/.ansible/kubespray/git or GitHub. Its
+# collection is installed from that repository, unless the user's collections path has it. A second run changes nothing.
 set -eu
 cd "$(dirname "$0")/.."
 venv=.venv
@@ -16,7 +16,7 @@ die() { say "$*" >&2; exit 1; }
 
 [ "$(id -u)" = 0 ] || die "run this as root: the lab makes containers and network interfaces."
 
-# The last of them are what programs and images of a real cluster are built with (tests/e2e).
+# The packages from gcc on build the cluster's binaries and images (tests/e2e).
 packages="age chromium dnsmasq-base podman runc mmdebstrap debian-archive-keyring nftables iptables iproute2 openssh-client \
 procps git ca-certificates python3 python3-venv tmux zsh redis-tools gcc libc6-dev libseccomp-dev pkg-config curl \
 skopeo openssl rsync"
@@ -34,15 +34,15 @@ fi
 
 tests/venv.sh "$venv" "$requirements"
 
-# ansible-test and Ansible want the checkout at ansible_collections/k8n/cluster.
+# ansible-test and Ansible need the checkout at ansible_collections/k8n/cluster.
 mkdir -p .cache/collections/ansible_collections/k8n
 ln -sfn "$PWD" .cache/collections/ansible_collections/k8n/cluster
 
-# The tests of the roles controller and init take it from there; a named checkout wins over what an earlier run found.
+# The tests of the controller and init roles clone this repository. K8N_KUBESPRAY_CHECKOUT replaces an earlier choice.
 repository=.cache/kubespray.git
 if [ -n "$checkout" ]; then
   git -C "$checkout" rev-parse -q --verify "$version^{commit}" > /dev/null 2> .cache/kubespray-git.log ||
-    die "K8N_KUBESPRAY_CHECKOUT is '$checkout', wanted is a git checkout of Kubespray with the tag $version in it. \
+    die "K8N_KUBESPRAY_CHECKOUT is '$checkout', expected a git checkout of Kubespray with the tag $version. \
 $(tail -n 1 .cache/kubespray-git.log)"
   [ -L $repository ] || rm -rf $repository
   ln -sfn "$(realpath "$checkout")" $repository
@@ -52,13 +52,13 @@ elif [ ! -d $repository ]; then
   url=https://github.com/kubernetes-sigs/kubespray.git
   say "fetching Kubespray's repository ($url)"
   rm -rf $repository $repository.part
-  # The first one fails soon where there is no way to the web.
+  # ls-remote has a short timeout, so that setup does not wait long without internet access.
   if timeout 20 git ls-remote -q "$url" HEAD > /dev/null 2> .cache/kubespray-git.log &&
     timeout 300 git clone -q --bare "$url" $repository.part 2> .cache/kubespray-git.log; then
     mv $repository.part $repository
   else
-    say "Kubespray's repository could not be fetched: $(grep -m 1 . .cache/kubespray-git.log || echo it takes too long)"
-    say "What needs it is going to skip and say so. With a git checkout of it: K8N_KUBESPRAY_CHECKOUT=/path/to/it make setup"
+    say "Kubespray's repository could not be fetched: $(grep -m 1 . .cache/kubespray-git.log || echo timed out)"
+    say "Tests that need it will be skipped. To use a local git checkout: K8N_KUBESPRAY_CHECKOUT=/path/to/it make setup"
   fi
 fi
 
@@ -69,7 +69,8 @@ for collections in "$HOME/.ansible/collections" /usr/share/ansible/collections .
 done
 [ -d $repository ] || exit 0
 say "installing Kubespray $version from $(realpath $repository)"
-# Beside its place: half of one would count as installed. And without the user's collections, since one may be broken.
+# Install into a temporary directory, because a partial copy would count as installed. Hide the user's collections,
+# because a broken one makes ansible-galaxy fail.
 part=$PWD/.cache/kubespray.part
 rm -rf "$part"
 ANSIBLE_COLLECTIONS_PATH=$part PYTHONPATH='' "$venv/bin/ansible-galaxy" collection install --no-deps -p "$part" \

@@ -18,7 +18,7 @@ from typing import NoReturn
 import pytest
 from ansible.release import __version__ as CORE
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.collection import TESTED_CORE
-from ansible_collections.k8n.cluster.tests.sessions import _environment
+from ansible_collections.k8n.cluster.tests.sessions import _environment, _inherited
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 LAB = [sys.executable, str(ROOT / "tests" / "lab" / "lab.py")]
@@ -29,6 +29,8 @@ KUBESPRAY = _environment.KUBESPRAY
 # False in `nox -s integration-core`.
 TESTED_CORE_RUNS = CORE.startswith(f"{TESTED_CORE}.")
 REPOSITORY = ROOT / ".cache" / "kubespray.git"
+
+_inherited.reset_process()
 
 
 @dataclass(frozen=True)

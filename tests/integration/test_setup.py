@@ -18,7 +18,7 @@ from conftest import KUBESPRAY, ROOT, Ran, run
 VERSION = "v2.31.0"
 EVERYWHERE = Path("/usr/share/ansible/collections")
 HINT = (
-    "setup: What needs it is going to skip and say so. With a git checkout of it: "
+    "setup: Tests that need it will be skipped. To use a local git checkout: "
     "K8N_KUBESPRAY_CHECKOUT=/path/to/it make setup\n"
 )
 
@@ -97,7 +97,7 @@ def test_invalid_k8n_kubespray_checkout_is_rejected(
     machine: Path, checkout: Callable[[str, str], Path]
 ) -> None:
     old = checkout("old", "v2.26.0")
-    wanted = f"wanted is a git checkout of Kubespray with the tag {VERSION} in it."
+    wanted = f"expected a git checkout of Kubespray with the tag {VERSION}."
     ran = setup(machine, K8N_KUBESPRAY_CHECKOUT=str(old))
     assert ran.code == 1
     assert f"setup: K8N_KUBESPRAY_CHECKOUT is '{old}', {wanted}" in ran.output
@@ -158,7 +158,7 @@ from pathlib import Path
 import nox
 sys.path.insert(0, {sessions!r})
 import _not_run
-_not_run.say_at_exit()
+_not_run.print_at_exit()
 
 @nox.session(venv_backend="none")
 def outer(session):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What ansible-test needs before and after a session of noxfile.py."""
+"""Workarounds that noxfile.py applies before and after ansible-test."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from _environment import ROOT
 
 
 def get_pip_without_the_web() -> None:
-    """Let ansible-test make its venvs where its bootstrap host cannot be reached.
+    """Let ansible-test create its venvs even if it cannot download get-pip.
 
-    It looks for a get-pip script in its cache before it asks that host; ours does the same job with ensurepip.
+    ansible-test looks in its cache first, so put a replacement there that uses ensurepip.
     """
     try:
         urllib.request.urlopen("https://ci-files.testing.ansible.com/", timeout=5)
     except urllib.error.HTTPError:
-        return  # it answered
+        return  # the server is reachable
     except OSError:
         pass
     else:
@@ -30,7 +30,7 @@ def get_pip_without_the_web() -> None:
     cache = Path.home() / ".ansible" / "test" / "cache"
     cache.mkdir(parents=True, exist_ok=True)
     script = (ROOT / "tests" / "get_pip_shim.py").read_text(encoding="utf-8")
-    # Those of the supported cores: 2.17, 2.18 and 2.19, 2.20 to 2.22.
+    # The pip versions of ansible-core 2.17, 2.18 and 2.19, 2.20 to 2.22.
     for version in ("23_1_2", "24_2", "25_2"):
         path = cache / f"get_pip_{version}.py"
         if not path.exists():
@@ -38,5 +38,5 @@ def get_pip_without_the_web() -> None:
 
 
 def drop_ansible_tests_scratch() -> None:
-    """antsibull-nox copies ansible-test's output bottom-up and trips over a scratch folder within a scratch folder."""
+    """Delete ansible-test's temporary files: antsibull-nox fails when it copies nested temporary directories."""
     shutil.rmtree("tests/output/.tmp", ignore_errors=True)

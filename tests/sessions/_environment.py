@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where sessions, tests, demo and benchmarks find this checkout and Kubespray, and what Ansible starts with."""
+"""The paths of this checkout and Kubespray, and Ansible's environment, for tests, the demo and benchmarks."""
 
 from __future__ import annotations
 
@@ -16,20 +16,20 @@ ROOT = Path(__file__).resolve().parents[2]
 COLLECTIONS = ROOT / ".cache" / "collections"
 ALONE = ROOT / ".cache" / "alone"
 KUBESPRAY = "ansible_collections/kubernetes_sigs/kubespray"
-# Where Ansible finds this checkout, and Kubespray where the user or tests/setup.sh installed it.
+# Contains this checkout, and the Kubespray that the user or tests/setup.sh installed.
 COLLECTIONS_PATH = os.pathsep.join(
     [str(COLLECTIONS), str(Path.home() / ".ansible/collections"), "/usr/share/ansible/collections"]
 )
 
 
 def installed_kubespray(collections_path: str = COLLECTIONS_PATH) -> Path | None:
-    """The Kubespray that Ansible finds with this ANSIBLE_COLLECTIONS_PATH, None where there is none."""
+    """Return the Kubespray that Ansible finds with this ANSIBLE_COLLECTIONS_PATH, or None."""
     places = (Path(path) / KUBESPRAY for path in collections_path.split(os.pathsep))
     return next((place for place in places if place.is_dir()), None)
 
 
 def wanted_core(collections_path: str = COLLECTIONS_PATH) -> str:
-    """The ansible-core that the installed Kubespray wants, read from it; 2.18 where there is none."""
+    """Return the ansible-core version that the installed Kubespray requires, or 2.18 without Kubespray."""
     kubespray = installed_kubespray(collections_path)
     if not kubespray:
         return "2.18"
@@ -40,20 +40,20 @@ def wanted_core(collections_path: str = COLLECTIONS_PATH) -> str:
 
 
 def this_collection_alone() -> Path:
-    """A collections path for tests that must not find a Kubespray, wherever one is installed."""
+    """Return a collections path with only this collection, for tests that must not find Kubespray."""
     link = ALONE / "ansible_collections" / "k8n" / "cluster"
     link.parent.mkdir(parents=True, exist_ok=True)
-    # Another session may be using it. Relative, so that it stays right when the checkout moves.
+    # Keep an existing link, which a parallel session may be using. A relative link survives a move of the checkout.
     with suppress(FileExistsError):
         link.symlink_to(os.path.relpath(ROOT, link.parent))
     return ALONE
 
 
 def ansible_environment() -> dict[str, str]:
-    """What the tests on real hosts run with, whatever the user has set for other work."""
+    """Return the environment variables that override the user's own in tests on real hosts."""
     return {
         "ANSIBLE_COLLECTIONS_PATH": COLLECTIONS_PATH,
         "ANSIBLE_HOME": str(ROOT / ".cache" / "ansible"),
-        # Alone: Ansible looks for collections there, too, and a test of a missing Kubespray must not find one.
+        # Ansible also finds collections in PYTHONPATH, so leave Kubespray out: some tests need it to be missing.
         "PYTHONPATH": str(this_collection_alone()),
     }

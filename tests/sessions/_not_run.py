@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the sessions of noxfile.py have left out, and why, as the last lines of all.
+"""List the tests that the nox sessions skipped, with the reasons, at the end of the output.
 
-The notes are in a file, because parallel sessions are processes of their own.
+The notes are collected in a file, because parallel sessions are separate processes.
 """
 
 from __future__ import annotations
@@ -20,24 +20,24 @@ from xml.etree import ElementTree
 NOTES = "K8N_NOT_RUN"
 
 
-def say_at_exit() -> None:
-    """Print the notes below what nox says itself, unless the nox that started this one does."""
+def print_at_exit() -> None:
+    """Print the notes after nox's summary. In a nested nox, leave that to the outermost one."""
     if NOTES not in os.environ:
         handle, os.environ[NOTES] = tempfile.mkstemp(prefix="k8n-not-run-")
         os.close(handle)
-        atexit.register(_say, Path(os.environ[NOTES]))
+        atexit.register(_print_notes, Path(os.environ[NOTES]))
 
 
 def note(text: str) -> None:
-    """Something was left out: what, why, and how it comes to run."""
+    """Record a skipped test or step. The text gives the reason, and how to enable it."""
     with open(os.environ[NOTES], "a", encoding="utf-8") as notes:
         notes.write(f"- {text}\n")
 
 
 def note_skipped(report: Path) -> None:
-    """Count a pytest run's skipped tests by their reasons, which say how they come to run."""
+    """Record the number of skipped tests for each reason in a JUnit report."""
     if not report.exists():
-        return  # it did not get so far
+        return  # pytest stopped before it wrote the report
     reasons = Counter(
         skipped.get("message", "") for skipped in ElementTree.parse(report).iter("skipped")
     )
@@ -45,7 +45,7 @@ def note_skipped(report: Path) -> None:
         note(f"{count} of {report.stem}: {reason}")
 
 
-def _say(notes: Path) -> None:
+def _print_notes(notes: Path) -> None:
     text = notes.read_text(encoding="utf-8")
     notes.unlink()
     if text:

@@ -2,12 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Fixtures for all unit tests."""
+"""Set-up for all unit tests."""
 
 from __future__ import annotations
 
 import pytest
+from ansible_collections.k8n.cluster.tests.sessions import _inherited
 from ansible_collections.k8n.cluster.tests.unit import apart
+
+# On import, because Ansible reads its configuration when the first test module imports it.
+_inherited.clear_user_settings()
+_inherited.reset_process()
 
 
 @pytest.fixture(autouse=True)

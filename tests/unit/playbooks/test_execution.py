@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""apply and the lock with the real ansible-playbook and local hosts. The plan and the step's playbooks are stubs."""
+"""apply and the cluster lock, with the real ansible-playbook on local hosts. The plan and its steps are stubs."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ ansible_become=false
 k8n_lock_dir={root}/locks/{{{{ inventory_hostname }}}}
 log={root}/log
 """
-# As in a cluster directory.
+# The fact cache and the callbacks that a cluster directory's ansible.cfg enables.
 CONFIG = """\
 [defaults]
 fact_caching = jsonfile
@@ -128,7 +128,6 @@ class Site:
 
     def start(self, *arguments, cwd=None, terminal=None, pipe=None, **environment):
         def prepare():
-            signal.signal(signal.SIGINT, signal.SIG_DFL)
             if terminal:
                 fcntl.ioctl(0, termios.TIOCSCTTY, 0)
 
@@ -169,7 +168,7 @@ def site(tmp_path):
         process.wait()
 
 
-def test_steps_run_at_the_import_with_its_variables_and_under_its_lock(site):
+def test_imported_apply_runs_its_steps_with_the_import_variables_under_the_lock(site):
     site.plan(LOGS)
     assert "smoke test" in site.run("wrapper.yml", "--tags", "cluster", code=2)
     assert site.log() == ["on", "step west {{ 6*7 }} 1", "off True 1"]
@@ -190,7 +189,7 @@ def test_a_failed_step_stops_the_playbook_and_releases_the_lock(site):
     ("send", "name"),
     [(os.killpg, "SIGINT"), (os.kill, "SIGTERM"), (os.kill, "SIGKILL"), (os.killpg, "SIGKILL")],
 )
-def test_a_signal_stops_the_step_and_starts_nothing(site, send, name):
+def test_a_signal_stops_the_current_step_and_no_later_step_starts(site, send, name):
     site.plan(WAITS, LOGS, steps=2)
     process = site.start("k8n.cluster.apply")
     until(lambda: site.log(".pid") or process.poll() is not None)
@@ -206,7 +205,7 @@ def test_a_signal_stops_the_step_and_starts_nothing(site, send, name):
 
 
 def last_screen(site):
-    """Of another playbook."""
+    """Run an unrelated playbook, whose output ends with the state of the last operation."""
     (site.directory / "other.yml").write_text(
         "- {hosts: b, gather_facts: false, tasks: [raw: 'true']}"
     )
@@ -227,7 +226,7 @@ def test_a_lost_terminal_stops_neither_the_steps_nor_the_importing_playbook(site
     read_until(ours, lambda _screen: site.log(".pid"))
     os.close(ours)
     if kind == "terminal":
-        # As a login shell does.
+        # A login shell forwards the hangup to its jobs.
         os.killpg(process.pid, signal.SIGHUP)
     assert f"process {process.pid} in step 1 of 2" in last_screen(site)
     assert site.locks()
@@ -268,7 +267,7 @@ def test_a_hangup_before_the_approval_ends_the_run(site):
     assert site.log() == []
 
 
-def test_the_printed_command_resumes_after_the_commands_on_the_hosts(site):
+def test_the_printed_resume_command_waits_for_orphaned_commands_on_the_hosts(site):
     site.plan(WAITS, LOGS)
     process = site.start("k8n.cluster.apply", "-e", "note=again")
     until(lambda: site.log(".pid"))
@@ -303,7 +302,7 @@ def processes_in(directory):
     return found
 
 
-def test_of_two_directories_one_gets_the_lock(site):
+def test_only_one_of_two_concurrent_runs_gets_the_lock(site):
     site.plan(WAITS)
     copy = shutil.copytree(site.directory, site.root / "copy")
     both = [site.start("k8n.cluster.apply", cwd=each) for each in (site.directory, copy)]
@@ -325,7 +324,7 @@ def test_of_two_directories_one_gets_the_lock(site):
 
 @pytest.mark.parametrize(("host", "code"), [("a", 2), ("dead", 4)])
 def test_unlocking_keeps_the_exit_status_of_a_failed_host(site, host, code):
-    # Like reset, it deletes the fact cache.
+    # The task deletes the fact cache, as reset does.
     tasks = [{"raw": f"rm -rf {site.directory}/.k8n/facts; test {{{{ inventory_hostname }}}} = b"}]
     playbook = RENEW.replace("hosts: b", f"hosts: [b, {host}]").replace("TASKS", json.dumps(tasks))
     (site.directory / "partly.yml").write_text(playbook)
@@ -382,7 +381,7 @@ def test_passwords_are_asked_once_and_a_step_can_prompt(site):
     until(lambda: shows(b"Ready:") and not termios.tcgetattr(master)[3] & termios.ICANON)
     files = [each.read_bytes() for each in (site.root / "home").rglob("*") if each.is_file()]
     assert not any(b"hush-" in each for each in (*processes_in(site.directory), *files))
-    # pause discards what is typed before it listens.
+    # pause discards input that arrives before it reads, so repeat the answer.
     until(lambda: os.write(master, b"yes\r") and (shows(b"yes") or site.log()))
     until(lambda: shows(b"DONE: 1 of 1") and process.poll() is not None)
 

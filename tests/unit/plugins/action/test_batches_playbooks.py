@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The playbooks batches and merge on hosts that are this machine: the reports of all batches make that of one run."""
+"""The playbooks batches and merge on local hosts: the merged report equals the report of a single run."""
 
 from __future__ import annotations
 
@@ -33,22 +33,30 @@ from ansible_collections.k8n.cluster.plugins.modules.__internal.batches import (
     batches as batches_docs,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._batches import batches as _files
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels, model, registry
 from ansible_collections.k8n.cluster.tests.unit import apart
 
 pytestmark = pytest.mark.kubespray_core
 
+# The tests compare two inspections of this machine. Its ports, interfaces, free memory and timings can change in between,
+# so of the checks on and between hosts only these stay on.
+STABLE_CHECKS = {
+    "architecture_unsupported", "hostname_duplicate", "hostname_invalid", "hostname_mismatch", "kernel_old",
+    "machine_id_duplicate", "node_name_duplicate", "os_unsupported",
+}  # fmt: skip
+VOLATILE_CHECKS = {"controller_memory_low", "forks_high"} | {
+    check.id
+    for check in registry.REGISTRY.values()
+    if check.place in (model.HOST, model.BETWEEN)
+    and check.id not in STABLE_CHECKS | set(levels._ALWAYS_ON)
+}
 HOSTS: dict[str, Any] = {
     "all": {
         "vars": {
             "ansible_connection": "local",
             "ansible_become": False,
             "ansible_python_interpreter": sys.executable,
-            # They depend on what else this machine does: two report how long a lookup took.
-            "k8n_checks": {
-                "etcd_disk_slow": "off",
-                "hostname_not_in_hosts": "off",
-                "name_server_slow": "off",
-            },
+            "k8n_checks": dict.fromkeys(sorted(VOLATILE_CHECKS), "off"),
         },
         "children": {
             "kube_control_plane": {"hosts": {"cp": {"k8n_zone": "attic"}}},
@@ -82,12 +90,12 @@ def play(folder: Path, playbook: str, **variables: object) -> tuple[int, str]:
 
 
 def run(folder: Path, *command: str) -> subprocess.CompletedProcess[str]:
-    """Run what the batches have in their folder, with this Ansible."""
+    """Run a command of the batches directory with this Python's ansible-playbook."""
     return apart.run(folder, command, PATH=f"{Path(sys.executable).parent}:{os.environ['PATH']}")
 
 
 def told(path: Path) -> dict[str, Any]:
-    """A report without what differs from run to run: the times, and all numbers that were measured."""
+    """Return a report without its start time and measured numbers, which differ between runs."""
     data = json.loads(path.read_text())
     del data["started"]
     for host in data["hosts"]:
@@ -96,7 +104,7 @@ def told(path: Path) -> dict[str, Any]:
     return found
 
 
-def test_the_merged_report_is_that_of_one_run(folder: Path) -> None:
+def test_merged_preflight_report_equals_that_of_a_single_run(folder: Path) -> None:
     _code, output = play(folder, "batches", k8n_batch_size=1, k8n_batches_dir="batches")
     assert f"{TABLE}To run the batches: {folder}/batches/run.sh\n" in output
     merged = run(folder, str(folder / "batches/run.sh"), "-e", "k8n_report_dir=merged")
@@ -104,7 +112,7 @@ def test_the_merged_report_is_that_of_one_run(folder: Path) -> None:
 
     assert merged.returncode == code == 2, merged.stdout
     assert told(folder / "merged/preflight.json") == told(folder / "whole/preflight.json")
-    # A batch alone compares its hosts with no others.
+    # A batch skips the checks that compare its hosts with those of other batches.
     alone = json.loads((folder / "batches/2/preflight.json").read_text())
     assert alone["left_out"] == ["cp"]
     assert alone["hosts"][0]["checks"]["hostname_duplicate"]["status"] == "skipped"
@@ -126,9 +134,9 @@ def test_the_merged_report_is_that_of_one_run(folder: Path) -> None:
 
 
 @pytest.mark.usefixtures("no_cluster")
-def test_a_merged_verify_is_that_of_one_run(folder: Path) -> None:
+def test_merged_verify_report_equals_that_of_a_single_run(folder: Path) -> None:
     hosts = copy.deepcopy(HOSTS)
-    # Where a module cannot run: what that says is an answer, too.
+    # No module can run on n2. That failure must reach the merged report too.
     hosts["all"]["children"]["kube_node"]["hosts"]["n2"] = {
         "ansible_python_interpreter": "/nowhere/python"
     }
@@ -144,7 +152,7 @@ def test_a_merged_verify_is_that_of_one_run(folder: Path) -> None:
     assert f"The results of 1 host are in {path}; k8n.cluster.merge evaluates them." in alone.stdout
     assert alone.returncode == 0
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
-    # Nothing is judged or written down of one batch.
+    # A single batch writes no report and no state file.
     assert list((folder / ".k8n").iterdir()) == []
     assert not (folder / "reports").exists()
 
@@ -170,7 +178,7 @@ def test_a_merged_verify_is_that_of_one_run(folder: Path) -> None:
     assert left == ["cp"]
 
 
-def test_a_merge_is_about_all_batches(folder: Path) -> None:
+def test_merge_rejects_a_limit(folder: Path) -> None:
     play(folder, "batches", k8n_batches_dir="batches")
     done = apart.ansible(
         folder, "playbook", "-i", "hosts.yml", "k8n.cluster.merge", "--limit", "n1"
@@ -179,7 +187,7 @@ def test_a_merge_is_about_all_batches(folder: Path) -> None:
     assert "A merge covers all batches. Remove --limit." in done.stdout
 
 
-def test_mistakes_are_said(folder: Path) -> None:
+def test_invalid_options_and_missing_batches_are_reported(folder: Path) -> None:
     code, output = play(folder, "batches", k8n_batch_size=0, k8n_batches_dir="a b")
     assert code == 2
     assert (
@@ -192,10 +200,10 @@ def test_mistakes_are_said(folder: Path) -> None:
     assert "Determine which checks are enabled" not in output
 
 
-def test_a_cluster_directory_as_the_inventory_does_not_take_the_batches_for_hosts(
+def test_batches_directory_is_not_parsed_as_inventory(
     folder: Path,
 ) -> None:
-    """Ansible would run run.sh, for a script that lists hosts."""
+    """Ansible would otherwise execute run.sh as an inventory script."""
     plan = [["cp"], ["gone"]]
     _files.write(folder / "batches", plan, _files.PREFLIGHT, [str(folder)], {})
     template = (apart.CHECKOUT / "roles/init/templates/ansible.cfg.j2").read_text()
