@@ -15,7 +15,7 @@ tools:
 	@tests/venv.sh $(TOOLS) tests/requirements/lint.txt tests/requirements/units.txt
 	@test -L $(LINK) || { mkdir -p $(dir $(LINK)) && ln -s ../../../.. $(LINK); }
 
-check: lint types unit ## lint, types and the quick unit tests; needs no root, containers or Kubespray
+check: lint types unit ## lint, types, the quick unit tests and the playbooks that need no host; needs no root, containers or Kubespray
 
 lint: tools ## ruff and yamllint
 	@$(RUN) ruff check .
@@ -51,11 +51,11 @@ demo-down: setup ## remove the demo's hosts and files
 test: setup ## the CI suite: lint, types, unit, sanity, Molecule and integration tests, and the demo
 	@.venv/bin/nox
 
-test-all: setup ## test, then the slow Molecule and integration tests, e2e-one, all unit and sanity tests on every ansible-core, and the audit on every Kubespray
+test-all: setup ## before a release: test, then the slow tests, fuzzing, mutants, and every ansible-core and Kubespray
 	@.venv/bin/nox
-	@.venv/bin/nox -s molecule -- alternative
+	@.venv/bin/nox -s molecule -- firewall alternative
 	@.venv/bin/nox -s integration -- -m slow
-	@.venv/bin/nox -s e2e-one
+	@.venv/bin/nox -s 'fuzz(minute)' mutants e2e-one integration-core controller execution-environment
 	@.venv/bin/nox -k '(units or sanity or gates) and not (newest or source)'
 
 e2e: setup ## air-gapped deployments, interrupted runs and fault injection

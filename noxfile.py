@@ -75,7 +75,6 @@ WITHOUT_HOSTS = [
     "units-newest",
     # The oldest Python of the hosts. The sessions above cover newer ones, and `make test-all` those in between.
     f"units-host-{HOST_PYTHONS[0]}",
-    "fuzz(minute)",
     "ansible-lint",
     "build-import-check",
     "docs-site",
@@ -125,7 +124,7 @@ add_sanity(
 
 @nox.session(name="without-hosts", venv_backend="none")
 def without_hosts(session: nox.Session) -> None:
-    """Lint, types, docs, build, units, fuzz and sanity, three at a time, because most of them use only one core."""
+    """Lint, types, docs, build, units and sanity, three at a time, because most of them use only one core."""
     session.run(
         sys.executable, "-m", "nox", "--parallel", "3", "--allow-parallel", "-s", *WITHOUT_HOSTS,
         external=True,
@@ -200,26 +199,8 @@ def units(session: nox.Session, core: str) -> None:
 
 @nox.session(name="units-newest", python=CORES[NEWEST_CORE][-1], default=False)
 def units_newest(session: nox.Session) -> None:
-    """Unit tests on the newest ansible-core, except those of code that runs only on Kubespray's ansible-core."""
-    packages = ("_checks", "_kubespray/assertions", "_kubespray/settings", "_lifecycle", "_live")
-    # In a cluster directory, these actions run under Kubespray's ansible-core.
-    actions = (
-        "cluster_reset", "download_probe", "kubespray_assertions", "kubespray_settings", "mirror_check",
-        "peer_probe", "preflight_report", "through_proxy",
-    )  # fmt: skip
-    ignored = (
-        "playbooks",
-        "plugins/plugin_utils/_inventory/test_properties.py",
-        *(f"plugins/plugin_utils/{each}" for each in packages),
-        *(f"plugins/action/test_{each}.py" for each in actions),
-    )
-    run_units(
-        session,
-        NEWEST_CORE,
-        "-m",
-        "not kubespray_core",
-        *(f"--ignore=tests/unit/{each}" for each in ignored),
-    )
+    """The syntax check and the playbooks that need no host, on the newest ansible-core."""
+    run_units(session, NEWEST_CORE, "-m", "quick")
 
 
 def run_units(session: nox.Session, core: str, *options: str) -> None:
@@ -260,7 +241,7 @@ def run_pytest(session: nox.Session, tests: str, *options: str) -> None:
 
 
 @nox.session(default=False)
-# `make test` uses a fixed seed, so that a new failure comes from the change and not from new inputs.
+# `make test-all` uses a fixed seed, so that a new failure comes from the change and not from new inputs.
 @nox.parametrize(
     "bound",
     [nox.param(("--seconds", "60", "--seed", "1"), id="minute"), nox.param((), id="all")],
@@ -286,8 +267,8 @@ def mutants(session: nox.Session) -> None:
 
 @nox.session(venv_backend="none", default=False)
 def molecule(session: nox.Session) -> None:
-    """The role prepare on real hosts, with its defaults and with firewalls. `-- alternative` changes many variables."""
-    for scenario in session.posargs or ("default", "firewall"):
+    """The prepare role on lab hosts, with its defaults. The other scenarios are `-- firewall alternative`."""
+    for scenario in session.posargs or ("default",):
         session.run(
             str(ROOT / ".venv/bin/molecule"), "test", "-s", scenario,
             env=ansible_environment(), external=True,

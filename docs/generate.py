@@ -163,8 +163,8 @@ def documents() -> dict[Path, str]:
     }
     places = _imported("plugins.plugin_utils._checks.model").PLACES
     faults = _imported("tests.integration.faults.table")
-    packages = runpy.run_path(str(ROOT / "docs/docsite/site/rooms.py"))
-    contributing = packages["CONTRIBUTING"]
+    packages = runpy.run_path(str(ROOT / "docs/docsite/site/packages.py"))
+    architecture = packages["PAGE"]
     return {
         REFERENCE: filled(
             REFERENCE, {between_markers(name): f"\n{text}\n\n" for name, text in tables.items()}
@@ -173,7 +173,7 @@ def documents() -> dict[Path, str]:
         SCHEMA: filled(SCHEMA, {_PLACES: json.dumps([*places, None])}),
         faults.PAGE: faults.page(faults.load(), faults.seams()),
         packages["PICTURE"]: packages["picture"](),
-        contributing: filled(contributing, {packages["TABLE"]: packages["table"]()}),
+        architecture: filled(architecture, {packages["TABLE"]: packages["table"]()}),
     }
 
 

@@ -93,4 +93,4 @@ jobs:
         run: make e2e-all TESTS="$(printf 'tests/e2e/test_%s.py ' $FILES)"
       - name: Slow Molecule and integration tests
         if: ${{ !cancelled() && startsWith(matrix.files, 'demo') }}
-        run: .venv/bin/nox -s molecule -- alternative && .venv/bin/nox -s integration -- -m slow
+        run: .venv/bin/nox -s molecule -- firewall alternative && .venv/bin/nox -s integration -- -m slow

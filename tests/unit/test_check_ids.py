@@ -51,7 +51,7 @@ WORD = re.compile(r"(?<![\w.])[a-z][a-z0-9]*(?:_[a-z0-9]+)+(?![\w(])")
 
 def texts() -> Iterator[tuple[str, str]]:
     """Yield the path and content of every text file in the collection."""
-    for path in (ROOT / name for name in ("README.md", "CONTRIBUTING.md")):
+    for path in (ROOT / name for name in ("README.md", "CONTRIBUTING.md", "ARCHITECTURE.md")):
         yield path.name, path.read_text(encoding="utf-8")
     for folder in FOLDERS:
         for path in sorted((ROOT / folder).rglob("*")):

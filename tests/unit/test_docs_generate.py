@@ -44,7 +44,7 @@ def test_a_new_verify_check_is_documented_without_any_setup(tmp_path):
         "tests/integration/faults",
     ):
         shutil.copytree(ROOT / name, tmp_path / name)
-    shutil.copy(ROOT / "CONTRIBUTING.md", tmp_path)
+    shutil.copy(ROOT / "ARCHITECTURE.md", tmp_path)
     with (tmp_path / "plugins/plugin_utils/_checks/deployed/certificates.py").open("a") as source:
         source.write(NEW_CHECK)
 

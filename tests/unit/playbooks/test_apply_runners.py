@@ -24,7 +24,7 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.playbooks.test_execution import SECONDS, STEP, until
 
-pytestmark = [pytest.mark.kubespray_core, pytest.mark.slow]
+pytestmark = pytest.mark.slow
 
 OWN = "collections/ansible_collections/k8n/cluster"
 ROLES = "collections/ansible_collections/kubernetes_sigs/kubespray/roles"

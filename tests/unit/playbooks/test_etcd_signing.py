@@ -19,7 +19,7 @@ import yaml
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import COLLECTIONS, needs_kubespray
 
-pytestmark = [needs_kubespray, pytest.mark.kubespray_core]
+pytestmark = needs_kubespray
 
 ADDRESSES = {"a": "192.0.2.1", "b": "192.0.2.2"}
 CONFIG, SCRIPT = "openssl.conf", "etcd-scripts/make-ssl-etcd.sh"

@@ -12,7 +12,7 @@ import shutil
 import pytest
 from ansible_collections.k8n.cluster.tests.unit import apart, plugin_files
 
-pytestmark = [pytest.mark.slow, pytest.mark.kubespray_core]
+pytestmark = pytest.mark.slow
 MOCK = """
 from pathlib import Path
 from ansible.plugins.action import ActionBase

@@ -13,11 +13,8 @@ import sys
 from datetime import date
 from pathlib import Path
 
-import pytest
 import yaml
 from ansible_collections.k8n.cluster.tests.unit import apart
-
-pytestmark = pytest.mark.kubespray_core
 
 
 def keep(folder: Path, *heads: str) -> str:

@@ -32,7 +32,6 @@ def find_binaries():
 
 BINARIES = find_binaries()
 pytestmark = [
-    pytest.mark.kubespray_core,
     pytest.mark.slow,
     pytest.mark.skipif(
         not BINARIES,

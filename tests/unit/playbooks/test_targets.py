@@ -12,8 +12,6 @@ from __future__ import annotations
 import pytest
 from ansible_collections.k8n.cluster.tests.unit import apart
 
-pytestmark = pytest.mark.kubespray_core
-
 
 @pytest.fixture
 def run(tmp_path):

@@ -20,7 +20,7 @@ extends_documentation_fragment:
   - k8n.cluster.building_block
 options:
   requests:
-    description: This host's entry in C(requests) of C(k8n.cluster.kubespray_assertions).
+    description: This host's entry in the C(requests) returned by C(k8n.cluster.kubespray_assertions).
     type: list
     elements: dict
     required: true

@@ -42,7 +42,7 @@ options:
     default: false
   told:
     description:
-      - The C(problems) of C(k8n.cluster.preflight_report) from an earlier preflight in the same run. Findings
+      - The C(problems) that C(k8n.cluster.preflight_report) returned earlier in the same run. Findings
         already shown for a host are not repeated.
     type: list
     elements: dict

@@ -84,7 +84,7 @@ hosts:
   returned: always
   sample: {}
 cluster:
-  description: The check results, with the same keys as C(cluster) of C(k8n.cluster.between_check).
+  description: The check results, with the same keys as the C(cluster) returned by C(k8n.cluster.between_check).
   type: dict
   returned: always
   sample:

@@ -61,7 +61,7 @@ options:
   controller:
     description:
       - The result of C(k8n.cluster.controller_check).
-      - If that task failed and returned no C(problems) of C(k8n.cluster.controller_check), a warning is reported.
+      - If that task failed and returned no C(problems), a warning is reported.
       - Pass the dictionary or the name of the registered variable. O(quorum), O(settings) and the items of O(between)
         accept the same forms.
     type: raw

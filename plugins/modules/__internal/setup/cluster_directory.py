@@ -43,7 +43,7 @@ options:
       - If omitted, the directory's C(group_vars) are not changed.
     type: path
   known_hosts:
-    description: The content of the known_hosts file, from C(content) of C(k8n.cluster.host_keys). This file is
+    description: The C(content) returned by C(k8n.cluster.host_keys), for the known_hosts file. This file is
       always written.
     type: str
     required: true

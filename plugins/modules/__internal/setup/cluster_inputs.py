@@ -44,7 +44,7 @@ options:
     type: str
     default: ""
   overwrite:
-    description: The files that will be passed to C(overwrite) of C(k8n.cluster.cluster_directory).
+    description: The files that will be passed to the C(overwrite) option of C(k8n.cluster.cluster_directory).
     type: list
     elements: str
     default: []

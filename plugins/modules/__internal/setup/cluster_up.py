@@ -25,7 +25,7 @@ options:
     type: str
     default: ""
   nodes:
-    description: The hosts, in the format of C(nodes) of C(k8n.cluster.cluster_inputs).
+    description: The hosts, in the format of the C(nodes) option of C(k8n.cluster.cluster_inputs).
     type: raw
   kubespray_version:
     description:

@@ -25,7 +25,7 @@ options:
     type: path
     required: true
   release:
-    description: The release directory from C(release) of C(k8n.cluster.controller_plan).
+    description: The C(release) directory returned by C(k8n.cluster.controller_plan).
     type: path
     required: true
   made:

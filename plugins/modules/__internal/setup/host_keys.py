@@ -29,7 +29,7 @@ options:
     type: path
     required: true
   hosts:
-    description: The hosts from C(targets) of C(k8n.cluster.cluster_inputs).
+    description: The C(targets) returned by C(k8n.cluster.cluster_inputs).
     type: list
     elements: dict
     required: true

@@ -19,7 +19,7 @@ extends_documentation_fragment:
   - k8n.cluster.building_block
 options:
   nodes:
-    description: The nodes from C(nodes) of C(k8n.cluster.cluster_check).
+    description: The C(nodes) returned by C(k8n.cluster.cluster_check).
     type: list
     elements: dict
     required: true
@@ -54,7 +54,7 @@ options:
     type: str
     default: ""
   workload:
-    description: The verdict of the workload test, C(workload.text) of C(k8n.cluster.cluster_check).
+    description: The verdict of the workload test, which C(k8n.cluster.cluster_check) returns as C(workload.text).
     type: str
     default: ""
     version_added: 0.2.0

@@ -16,8 +16,6 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.tests.unit import apart
 
-pytestmark = pytest.mark.kubespray_core
-
 # Like the real Kubespray, these tasks create the group k8s_cluster if the inventory lacks it.
 GROUPS = """
 - group_by: {key: k8s_cluster}

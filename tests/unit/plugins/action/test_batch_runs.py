@@ -23,8 +23,6 @@ from ansible_collections.k8n.cluster.tests.unit.plugins.action.test_batches_play
     told,
 )
 
-pytestmark = pytest.mark.kubespray_core
-
 SECRET = "correct horse"
 
 

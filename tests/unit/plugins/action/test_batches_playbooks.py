@@ -36,10 +36,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._batches import batche
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels, model, registry
 from ansible_collections.k8n.cluster.tests.unit import apart
 
-pytestmark = pytest.mark.kubespray_core
-
-# The tests compare two inspections of this machine. Its ports, interfaces, free memory and timings can change in between,
-# so of the checks on and between hosts only these stay on.
+# The tests compare two inspections of this machine. Its ports, interfaces, free memory and timings can change in
+# between, so of the checks on and between hosts only these stay on.
 STABLE_CHECKS = {
     "architecture_unsupported", "hostname_duplicate", "hostname_invalid", "hostname_mismatch", "kernel_old",
     "machine_id_duplicate", "node_name_duplicate", "os_unsupported",

@@ -20,8 +20,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import depl
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
 
-pytestmark = pytest.mark.kubespray_core
-
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
 RECORDED = ROOT / "tests/unit/plugins/plugin_utils/_checks/deployed/recorded.json"
 NEW = "node-10-107-32-99"

@@ -17,8 +17,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.playbooks i
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
 
-pytestmark = pytest.mark.kubespray_core
-
 PLAYBOOK = """\
 - hosts: all
   gather_facts: false

@@ -49,7 +49,6 @@ OF_FIRST = {
     "machine_id_duplicate": "warn",
     "etcd_member_missing": "off",
 }
-pytestmark = pytest.mark.kubespray_core
 
 
 def report(

@@ -10,8 +10,6 @@ import pytest
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
 
-pytestmark = pytest.mark.kubespray_core
-
 PLAY = """
 - hosts: a
   gather_facts: false

@@ -19,8 +19,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.causes.compo
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.run import _KNOWS_OF_NETWORK
 from ansible_collections.k8n.cluster.tests.unit import apart, real_kubespray
 
-pytestmark = pytest.mark.kubespray_core
-
 NAME = "Recover from an interrupted control plane installation"
 GUARD = "Guard against settings that break stored data or API access"
 OF_KUBELET = "Recover from an interrupted kubelet installation"

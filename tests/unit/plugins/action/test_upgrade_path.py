@@ -9,7 +9,6 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.action.__internal.upgrade.upgrade_path import (
     ActionModule,
@@ -17,8 +16,6 @@ from ansible_collections.k8n.cluster.plugins.action.__internal.upgrade.upgrade_p
 from ansible_collections.k8n.cluster.plugins.modules.__internal.upgrade import upgrade_path
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import REPOSITORY, needs_tags
-
-pytestmark = pytest.mark.kubespray_core
 
 INVENTORY = """\
 [kube_control_plane]

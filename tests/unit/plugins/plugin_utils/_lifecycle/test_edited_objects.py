@@ -23,7 +23,7 @@ from test_effects import history
 # An autouse fixture: importing it applies it to these tests.
 from test_manual_edits import without_address_filters  # noqa: F401  # pylint: disable=unused-import
 
-pytestmark = [needs_kubespray, pytest.mark.kubespray_core]
+pytestmark = needs_kubespray
 LIVE = Path(__file__).with_name("addons.json").read_text()
 COREDNS = [Settings((), "cluster", tags="coredns")]
 

@@ -27,7 +27,7 @@ from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kube
 from test_effects import history
 
 # This Kubespray's kubeadm template cannot be predicted on the newest ansible-core, which it does not support.
-pytestmark = [needs_kubespray, pytest.mark.kubespray_core]
+pytestmark = needs_kubespray
 KUBELET, API = (
     "/etc/kubernetes/kubelet-config.yaml",
     "/etc/kubernetes/manifests/kube-apiserver.yaml",

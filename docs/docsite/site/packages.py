@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The rooms of plugin_utils: their order, which imports which, and a picture of that.
+"""The packages of plugin_utils: their order, the imports between them, and a diagram of those.
 
-`python docs/docsite/site/rooms.py` writes docs/images/rooms.svg and the table of rooms in CONTRIBUTING.md.
+docs/generate.py uses this file to write docs/images/packages.svg and the table in ARCHITECTURE.md.
 """
 
 from __future__ import annotations
@@ -17,12 +17,12 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 PLUGIN_UTILS = ROOT / "plugins" / "plugin_utils"
 MODULE_UTILS = ROOT / "plugins" / "module_utils"
-PICTURE = ROOT / "docs" / "images" / "rooms.svg"
-CONTRIBUTING = ROOT / "CONTRIBUTING.md"
-TABLE = re.compile(r"(?<=<!-- rooms -->\n).*?(?=<!-- their picture -->\n)", re.DOTALL)
+PICTURE = ROOT / "docs" / "images" / "packages.svg"
+PAGE = ROOT / "ARCHITECTURE.md"
+TABLE = re.compile(r"(?<=<!-- packages -->\n).*?(?=<!-- /packages -->\n)", re.DOTALL)
 
-# From the lowest up: each room imports only from those before it. This is the one place that says so.
-ROOMS = {
+# From the lowest layer up: each package imports only from the packages before it.
+PACKAGES = {
     "_text": "terminal text, escaping of untrusted values, suggestions and secret masking",
     "_files": "private files and directories; `state` the state files, `snapshots` stored snapshots",
     "_inventory": "address lists, names, zones, placement, groups, roles and etcd quorum",
@@ -39,10 +39,10 @@ ROOMS = {
     "_report": "the reports of preflight and verify in each format",
     "_batches": "batches of hosts; `transport` sends them to runners, `workers` adds and upgrades workers there",
 }
-# The loose files, which rooms do not import: what actions derive from.
+# The name for the files outside any package: the base classes of actions, which no package imports.
 BASE = "bases of the actions"
 
-# Of the picture.
+# The dimensions of the diagram.
 _WIDTH, _BOX, _HEIGHT, _ROW = 960, 150, 68, 118
 _HEAD = """\
 <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}"
@@ -71,7 +71,7 @@ _HEAD = """\
 
 
 def imports(package: Path) -> Iterator[tuple[str, str]]:
-    """Pairs of modules within a package, a.b imports c, wherever in a file it does so and for whatever."""
+    """Yield (importer, imported) for each relative import, including those in functions and for type checking."""
     for path in sorted(package.rglob("*.py")):
         own = path.relative_to(package).with_suffix("").parts
         for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
@@ -80,24 +80,24 @@ def imports(package: Path) -> Iterator[tuple[str, str]]:
             words = [*own[: max(0, len(own) - node.level)], *(node.module or "").split(".")]
             base = [word for word in words if word]
             for alias in node.names:
-                # From a module, or a module from a package.
+                # The imported name is either a module itself or a member of one.
                 whole = [*base, alias.name]
                 is_module = package.joinpath(*whole).with_suffix(".py").is_file()
                 yield ".".join(own), ".".join(whole if is_module else base)
 
 
 def folder(module: str) -> str:
-    """Where a module is: the path of its folder, empty for a loose one."""
+    """Return the dotted path of a module's directory, which is empty for a top-level module."""
     return module.rpartition(".")[0]
 
 
-def room(module: str) -> str:
-    """The room of a module; BASE for a loose one."""
+def package_of(module: str) -> str:
+    """Return the top-level package of a module, or BASE if it has none."""
     return module.partition(".")[0] if "." in module else BASE
 
 
 def between(pairs: Iterable[tuple[str, str]]) -> dict[str, set[str]]:
-    """For each name those that it imports, itself left out."""
+    """Build the import graph: map each name to the other names that it imports."""
     graph: dict[str, set[str]] = {}
     for importer, imported in pairs:
         graph.setdefault(importer, set())
@@ -108,7 +108,7 @@ def between(pairs: Iterable[tuple[str, str]]) -> dict[str, set[str]]:
 
 
 def reached(graph: Mapping[str, Iterable[str]], start: str) -> set[str]:
-    """All that is imported from there on."""
+    """Return all names that `start` imports, directly or indirectly."""
     found: set[str] = set()
     waiting = list(graph[start])
     while waiting:
@@ -119,8 +119,8 @@ def reached(graph: Mapping[str, Iterable[str]], start: str) -> set[str]:
     return found
 
 
-def circles(graph: Mapping[str, Iterable[str]]) -> list[list[str]]:
-    """The names that import each other, by way of others or not: a list for each circle."""
+def cycles(graph: Mapping[str, Iterable[str]]) -> list[list[str]]:
+    """Return the import cycles, each as the list of its names."""
     of = {name: reached(graph, name) for name in graph}
     found = {
         tuple(sorted(other for other in of[name] if name in of[other]))
@@ -131,7 +131,7 @@ def circles(graph: Mapping[str, Iterable[str]]) -> list[list[str]]:
 
 
 def _direct(graph: Mapping[str, set[str]]) -> dict[str, list[str]]:
-    """The graph without what another way says as well."""
+    """Return the transitive reduction: the graph without the edges that a longer path implies."""
     return {
         name: sorted(
             each
@@ -143,7 +143,7 @@ def _direct(graph: Mapping[str, set[str]]) -> dict[str, list[str]]:
 
 
 def _levels(graph: Mapping[str, Iterable[str]]) -> dict[str, int]:
-    """How high each is drawn: above all that it imports, and right below what imports it."""
+    """Assign each name a row: above everything that it imports, and directly below its lowest importer."""
     level: dict[str, int] = {}
 
     def low(name: str) -> int:
@@ -162,7 +162,7 @@ def _levels(graph: Mapping[str, Iterable[str]]) -> dict[str, int]:
 def _rows(
     graph: Mapping[str, list[str]], level: Mapping[str, int]
 ) -> tuple[list[list[str]], list[list[str]]]:
-    """The rows from the lowest up, and each arrow as the names on its way; ":" marks a place that it only passes."""
+    """Return the rows from the bottom up, and each arrow's path. A name with ":" is a waypoint, not a box."""
     rows: list[list[str]] = [[] for _each in range(max(level.values()) + 1)]
     for name in sorted(graph):
         rows[level[name]].append(name)
@@ -179,7 +179,7 @@ def _rows(
         for upper, lower in zip(way, way[1:]):
             near.setdefault(upper, []).append(lower)
             near.setdefault(lower, []).append(upper)
-    # So that arrows cross as little as possible: each below the middle of what it is joined to.
+    # To reduce crossings, sort each row by the mean position of each name's neighbours.
     for _again in range(8):
         for row in rows:
             spots = {name: _spot(rows, name) for row_ in rows for name in row_}
@@ -199,12 +199,12 @@ def _spot(rows: list[list[str]], name: str) -> float:
 
 
 def picture() -> str:
-    """The rooms as a picture. An arrow is an import; what a room reaches through another has none of its own."""
-    rooms = between((room(a), room(b)) for a, b in imports(PLUGIN_UTILS))
-    if found := circles(rooms):
-        raise SystemExit(f"there is no picture of rooms that import each other: {found}")
-    graph = _direct(rooms)
-    for name in ROOMS:
+    """Draw the packages as SVG. An arrow is an import; one that other arrows imply is left out."""
+    packages = between((package_of(a), package_of(b)) for a, b in imports(PLUGIN_UTILS))
+    if found := cycles(packages):
+        raise SystemExit(f"Cannot draw packages that import each other: {found}")
+    graph = _direct(packages)
+    for name in PACKAGES:
         graph.setdefault(name, [])
     level = _levels(graph)
     rows, ways = _rows(graph, level)
@@ -232,11 +232,11 @@ def picture() -> str:
     drawn += [
         f'  <rect class="box" x="20" y="{y}" width="{_WIDTH - 40}" height="{_HEIGHT}" rx="8"/>',
         f'  <text x="{_WIDTH // 2}" y="{y + 29}" class="head">module_utils</text>'
-        f'<text class="small" x="{_WIDTH // 2}" y="{y + 49}">what runs on the hosts; every room may import it, '
+        f'<text class="small" x="{_WIDTH // 2}" y="{y + 49}">runs on the hosts; every package may import it, '
         "and it imports none of them</text>",
     ]
     said = "; ".join(f"{name} imports {', '.join(graph[name]) or 'none'}" for name in sorted(graph))
-    # Apart, else this file would seem to have two licences.
+    # Keep the tag out of _HEAD, or REUSE would read it as a second licence of this file.
     tag = "SPDX-License-Identifier"
     head = _HEAD.format(width=_WIDTH, height=height, description=f"{said}.", tag=tag)
     return head + "\n".join(drawn) + "\n</svg>\n"
@@ -246,7 +246,7 @@ def _box(name: str, x: float, y: float) -> Iterator[str]:
     inside = ", ".join(
         sorted(path.name for path in (PLUGIN_UTILS / name).glob("*") if any(path.glob("*.py")))
     )
-    # Two lines of sub-rooms where one would be too long for the box.
+    # Wrap the subpackages onto two lines if one is too long for the box.
     cut = inside.rfind(", ", 0, len(inside) // 2 + 8) + 1 if len(inside) > 24 else len(inside)
     lines = [each.strip() for each in (inside[:cut], inside[cut:]) if each]
     wide = max([_BOX, *(min(7 * len(each) + 16, 230) for each in lines), 9 * len(name) + 16])
@@ -262,12 +262,6 @@ def _box(name: str, x: float, y: float) -> Iterator[str]:
 
 
 def table() -> str:
-    """The rooms for CONTRIBUTING.md."""
-    rows = [f"| `{name}` | {text} |" for name, text in ROOMS.items()]
+    """Return the table of packages for ARCHITECTURE.md."""
+    rows = [f"| `{name}` | {text} |" for name, text in PACKAGES.items()]
     return "\n".join(["", "| Package | Contents |", "|---|---|", *rows, "", ""])
-
-
-if __name__ == "__main__":
-    PICTURE.write_text(picture(), encoding="utf-8")
-    page = CONTRIBUTING.read_text(encoding="utf-8")
-    CONTRIBUTING.write_text(TABLE.sub(lambda _found: table(), page), encoding="utf-8")

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check the import rules between the packages ("rooms") of plugin_utils.
+"""Check the import rules between the packages of plugin_utils.
 
-docs/docsite/site/rooms.py defines their order.
+docs/docsite/site/packages.py defines their order.
 """
 
 from __future__ import annotations
@@ -19,19 +19,19 @@ import ansible_collections.k8n.cluster
 import pytest
 
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
-COMMAND = "docs/docsite/site/rooms.py"
-SITE = runpy.run_path(str(ROOT / COMMAND))
+SOURCE = "docs/docsite/site/packages.py"
+SITE = runpy.run_path(str(ROOT / SOURCE))
 PLUGIN_UTILS: Path = SITE["PLUGIN_UTILS"]
 MODULE_UTILS: Path = SITE["MODULE_UTILS"]
-ORDER = list(SITE["ROOMS"])
+ORDER = list(SITE["PACKAGES"])
 IMPORTS = {package: list(SITE["imports"](package)) for package in (PLUGIN_UTILS, MODULE_UTILS)}
 PLUGINS = "ansible_collections.k8n.cluster.plugins"
 SUDO = re.compile(r"<!-- sudo_password_required -->\n(.*?)\n\n(?!\d)", re.DOTALL)
 MOST_FILES = 20
 
 
-def circles(pairs: list[tuple[str, str]]) -> Any:
-    return SITE["circles"](SITE["between"](pairs))
+def cycles(pairs: list[tuple[str, str]]) -> Any:
+    return SITE["cycles"](SITE["between"](pairs))
 
 
 def test_package_order_lists_exactly_the_existing_packages() -> None:
@@ -39,13 +39,14 @@ def test_package_order_lists_exactly_the_existing_packages() -> None:
     assert folders == set(ORDER)
 
 
-@pytest.mark.parametrize("room", ORDER)
-def test_package_imports_only_from_lower_packages(room: str) -> None:
-    higher = ORDER[ORDER.index(room) + 1 :]
+@pytest.mark.parametrize("name", ORDER)
+def test_package_imports_only_from_lower_packages(name: str) -> None:
+    higher = ORDER[ORDER.index(name) + 1 :]
     assert [
         f"{importer} imports {imported}"
         for importer, imported in IMPORTS[PLUGIN_UTILS]
-        if SITE["room"](importer) == room and SITE["room"](imported) in [*higher, SITE["BASE"]]
+        if SITE["package_of"](importer) == name
+        and SITE["package_of"](imported) in [*higher, SITE["BASE"]]
     ] == []
 
 
@@ -58,13 +59,13 @@ def test_no_import_cycle_between_directories() -> None:
         if not f"{a}.".startswith(f"{b}.") and not f"{b}.".startswith(f"{a}.")
     ]
     assert len(apart) > 20
-    assert circles(apart) == []
+    assert cycles(apart) == []
 
 
 @pytest.mark.parametrize("package", IMPORTS, ids=lambda package: package.name)
 def test_no_import_cycle_between_modules(package: Path) -> None:
     assert len(IMPORTS[package]) > 50
-    assert circles(IMPORTS[package]) == []
+    assert cycles(IMPORTS[package]) == []
 
 
 def test_only_action_base_classes_are_outside_packages() -> None:
@@ -124,14 +125,14 @@ def test_peer_agent_is_self_contained() -> None:
 
 
 def test_package_diagram_and_table_match_the_imports() -> None:
-    page = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
-    assert SITE["PICTURE"].read_text(encoding="utf-8") == SITE["picture"](), f"run {COMMAND}"
-    assert SITE["TABLE"].findall(page) == [SITE["table"]()], f"run {COMMAND}"
-    assert "docs/images/rooms.svg" in page
+    page = (ROOT / "ARCHITECTURE.md").read_text(encoding="utf-8")
+    assert SITE["PICTURE"].read_text(encoding="utf-8") == SITE["picture"](), "run make docs"
+    assert SITE["TABLE"].findall(page) == [SITE["table"]()], "run make docs"
+    assert "docs/images/packages.svg" in page
 
 
-def test_sudo_walkthrough_in_contributing_links_few_existing_files() -> None:
-    found = SUDO.search((ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8"))
+def test_sudo_walkthrough_links_few_existing_files() -> None:
+    found = SUDO.search((ROOT / "ARCHITECTURE.md").read_text(encoding="utf-8"))
     assert found is not None
     files = re.findall(r"\]\(([\w/.]+)\)", found[1])
     assert 10 < len(files) <= MOST_FILES
@@ -172,7 +173,7 @@ def test_relative_imports_are_resolved(tmp_path: Path, line: str, imported: list
     ],
 )
 def test_import_cycles_are_detected(pairs: list[str], found: list[list[str]]) -> None:
-    assert circles([(pair[0], pair[1]) for pair in pairs]) == found
+    assert cycles([(pair[0], pair[1]) for pair in pairs]) == found
 
 
 def test_diagram_shows_each_package_above_its_imports() -> None:
@@ -184,6 +185,6 @@ def test_diagram_shows_each_package_above_its_imports() -> None:
     }
     assert set(tops) == set(ORDER)
     for importer, imported in IMPORTS[PLUGIN_UTILS]:
-        upper, lower = SITE["room"](importer), SITE["room"](imported)
+        upper, lower = SITE["package_of"](importer), SITE["package_of"](imported)
         if upper != lower and SITE["BASE"] not in (upper, lower):
             assert tops[upper] < tops[lower], (upper, lower)
