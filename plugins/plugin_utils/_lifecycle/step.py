@@ -10,7 +10,7 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, ClassVar
@@ -18,17 +18,10 @@ from typing import Any, ClassVar
 from .._live.cluster import Cluster
 from . import playbooks
 from .context import Execution, PlanContext, RecoveryContext, RunContext, UpgradeContext
-from .effects.model import STEP
 from .messages import Refusal
 from .playbooks import (
-    ACTIVATE,
-    AFTER_STEP,
-    KUBESPRAY,
-    SNAPSHOT,
     Command,
     OnRunners,
-    extra_vars,
-    limit,
 )
 
 # Marks a field that plans of earlier releases lack. It is saved only if set, and its default keeps their behavior.
@@ -212,64 +205,6 @@ class Step(ABC):
         return replace(
             saved, activates=self.activates, follow_ups=(self if is_approved else saved).follow_ups
         )
-
-    def _snapshot(self) -> Command:
-        return [SNAPSHOT, *limit(self.through)]
-
-    def _kubespray(self, *hosts: str) -> Command:
-        return [
-            KUBESPRAY,
-            *limit(*hosts),
-            *extra_vars(k8n_playbook=self.playbook, **self.variables),
-            *self._skipped,
-        ]
-
-    @property
-    def _skipped(self) -> tuple[str, ...]:
-        """The --skip-tags arguments that protect cert-manager, for every run that may reach Kubespray's add-ons."""
-        return playbooks.SKIP_CERT_MANAGER if self.kept_namespace and self.runs_cert_manager else ()
-
-    def _settings(self, before_run: bool = False) -> list[str]:
-        follow_ups = [each for each in self.follow_ups if each["before_run"] == before_run]
-        given = {"names": self.activates, "follow_ups": follow_ups, "restart": not before_run}
-        return extra_vars(**{STEP: given}) if self.activates else []
-
-    def _before_kubespray(self) -> Iterator[Command]:
-        if any(each["before_run"] for each in self.follow_ups):
-            yield [ACTIVATE, *self._settings(before_run=True)]
-
-    def _after_kubespray(self) -> Iterator[Command]:
-        if self._skipped:
-            yield [KUBESPRAY, *playbooks.UPDATE_CERT_MANAGER]
-        # Back up a new encryption key before all Secrets depend on it.
-        if any(each["action"] == "rewrite" for each in self.follow_ups):
-            yield [SNAPSHOT]
-        if self.activates:
-            yield [ACTIVATE, *self._settings()]
-
-    def _check(self, context: RunContext, *check: str) -> Iterator[Command]:
-        fetch = self.outdates_kubeconfig and (context.folder / "artifacts/admin.conf").exists()
-        if self.verifies:
-            yield [
-                *check,
-                *(extra_vars(k8n_fetch_kubeconfig=True) if fetch else []),
-                *self._settings(),
-            ]
-
-    def _deploy(self) -> Iterator[Command]:
-        given = extra_vars(**self.variables)
-        yield from (self._snapshot(), *self._before_kubespray())
-        # deploy also activates and verifies, but it records no settings if it skips tags.
-        yield [playbooks.DEPLOY, *given, *self._skipped, *self._settings()]
-        if self._skipped:
-            yield from self._after_kubespray()
-            yield [playbooks.VERIFY, *playbooks.AFTER_DEPLOY, *given, *self._settings()]
-
-    def _own_playbook(self, context: RunContext, *arguments: str) -> Iterator[Command]:
-        if self.through:
-            yield self._snapshot()
-        yield [f"k8n.cluster.{self.playbook}", *arguments]
-        yield from self._check(context, playbooks.VERIFY, *AFTER_STEP)
 
 
 Planned = Step | Refusal

@@ -20,7 +20,7 @@ from ..._inventory.roles import CONTROL_PLANE, ETCD
 from ..._live.cluster import Cluster
 from ..._text.lines import counted
 from ..._text.words import some
-from .. import playbooks
+from .. import playbooks, step_runs
 from ..context import RunContext
 from ..differences import renewals
 from ..differences.members import Change
@@ -56,16 +56,16 @@ class MembershipStep(Step):
             groups = {ETCD: [*self.members], CONTROL_PLANE: [*self.heads]}
             yield [PREPARE]
             yield [PREFLIGHT, *extra_vars(k8n_planned=groups)]
-        yield self._snapshot()
+        yield step_runs.snapshot(self)
 
     def _reconfigure(self, context: RunContext) -> Iterator[Command]:
-        yield from self._before_kubespray()
+        yield from step_runs.before_kubespray(self)
         # Run Kubespray rather than deploy, whose verify would fail until the API servers have the new members.
-        yield [KUBESPRAY, *extra_vars(**self.variables), *self._skipped]
+        yield [KUBESPRAY, *extra_vars(**self.variables), *step_runs.skipped(self)]
         yield ["k8n.cluster.etcd_servers"]
-        yield from self._after_kubespray()
+        yield from step_runs.after_kubespray(self)
         # Use adopt rather than verify, because the record still lists the previous members.
-        yield from self._check(context, playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN))
+        yield from step_runs.check(self, context, playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN))
 
     def advice(self) -> str:
         return ETCD_RUNS

@@ -25,7 +25,7 @@ from ..._inventory.deployed import FILE
 from ..._live.addresses import hosts_of, normal
 from ..._live.nodes import Node
 from ..._text.outside import address, word
-from .. import playbooks
+from .. import playbooks, step_runs
 from ..context import PlanContext, RunContext
 from ..messages import Refusal
 from ..playbooks import AFTER_STEP, BALANCERS, FACTS, KUBESPRAY, Command
@@ -67,20 +67,20 @@ class Removal(NodeStep):
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         if self.control_plane:
-            yield self._snapshot()
+            yield step_runs.snapshot(self)
         if self.resets_hosts:
             yield FACTS
         inventories = [*context.inventories, str(context.folder / LEAVING)]
         yield [
-            *self._kubespray(*self.hosts),
+            *step_runs.kubespray(self, *self.hosts),
             *(part for each in inventories for part in ("-i", each)),
         ]
         # Update the nodes' load balancers. If the step does not verify, a full run follows and does that.
         if self.control_plane and self.verifies:
             yield [KUBESPRAY, "--tags", BALANCERS]
         # Use adopt for a control plane host, because the record still lists it.
-        yield from self._check(
-            context, playbooks.ADOPT if self.control_plane else playbooks.VERIFY, *AFTER_STEP
+        yield from step_runs.check(
+            self, context, playbooks.ADOPT if self.control_plane else playbooks.VERIFY, *AFTER_STEP
         )
 
     def advice(self) -> str:

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
+from .. import step_runs
 from ..messages import FIX_TASK
 from ..playbooks import FACTS, IN_UPGRADE, PREFLIGHT, Command, extra_vars, limit, on_hosts
 from ..step import OPTIONAL, Step
@@ -68,9 +69,9 @@ class Upgrading(Step):
         if self.roll:
             self.nodes.record(folder)
 
-    def _snapshot(self) -> Command:
+    def _kept_snapshot(self) -> Command:
         # Keep all snapshots: each attempt takes one, and only the first has the data from before the upgrade.
-        return [*super()._snapshot(), *extra_vars(k8n_snapshots_kept=0), *self._alive]
+        return [*step_runs.snapshot(self), *extra_vars(k8n_snapshots_kept=0), *self._alive]
 
     def advice(self) -> str:
         return f"The cluster is partly upgraded: make no other changes until the upgrade is finished. {FIX_TASK}"

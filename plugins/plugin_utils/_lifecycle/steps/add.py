@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 from ..._checks.commands import playbook
 from ..._text.fixes import for_host
 from ..._text.words import some
-from .. import playbooks
+from .. import playbooks, step_runs
 from ..context import PlanContext, RunContext
 from ..messages import CONTROL_PLANE_RUNS, FIX_TASK, NODES_GUIDE, WHOLE_RUN, Refusal
 from ..playbooks import AFTER_STEP, PREFLIGHT_WITH_FACTS, PREPARE, Command, OnRunners, limit
@@ -111,11 +111,11 @@ class Add(NodeStep):
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         if self.is_whole_run:
-            yield from self._deploy()
+            yield from step_runs.deploy(self)
         else:
             yield from ([PREPARE, *limit(*self.hosts)], [PREFLIGHT_WITH_FACTS])
-            yield context.remote or self._kubespray(*self.hosts)
-            yield from self._check(context, playbooks.VERIFY, *AFTER_STEP)
+            yield context.remote or step_runs.kubespray(self, *self.hosts)
+            yield from step_runs.check(self, context, playbooks.VERIFY, *AFTER_STEP)
 
     def for_runners(self, groups: Mapping[str, Sequence[str]]) -> OnRunners | None:
         variables = {"k8n_playbook": self.playbook, **self.variables}

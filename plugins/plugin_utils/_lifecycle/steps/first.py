@@ -16,6 +16,7 @@ from ..._inventory import deployed
 from ..._live.addresses import hosts_of, normal
 from ..._live.cluster import Cluster
 from ..._text.words import some
+from .. import step_runs
 from ..context import PlanContext, RunContext
 from ..messages import CONTROL_PLANE_RUNS, Refusal
 from ..playbooks import Command, limit
@@ -37,7 +38,7 @@ class First(Step):
         return (each for each in found if isinstance(each, Step))
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        return self._own_playbook(context, *limit(*self.heads))
+        return step_runs.own_playbook(self, context, *limit(*self.heads))
 
     def advice(self) -> str:
         return CONTROL_PLANE_RUNS

@@ -22,6 +22,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.certificates 
 from ..._checks.deployed.certificates import ending
 from ..._live.cluster import Cluster
 from ..._text.words import some
+from .. import step_runs
 from ..context import PlanContext, RunContext
 from ..differences import renewals
 from ..messages import FIX_TASK, WHOLE_RUN
@@ -90,7 +91,7 @@ class Renew(Step):
         return True
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield from self._own_playbook(context) if self.is_ours else self._deploy()
+        yield from step_runs.own_playbook(self, context) if self.is_ours else step_runs.deploy(self)
 
     def advice(self) -> str:
         return f"Renewed certificates stay in place. The others remain valid until they expire. {FIX_TASK}"

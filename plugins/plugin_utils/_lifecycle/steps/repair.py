@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from ..._checks.deployed.drift import KUBEADM_PHASES, NEW, Difference
 from ..._text.words import some
+from .. import step_runs
 from ..context import PlanContext, RunContext
 from ..messages import SETTINGS_KEPT, WHOLE_RUN
 from ..playbooks import Command
@@ -42,7 +43,7 @@ class Repair(Step):
         return [requested] if requested and not steps else steps
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield from self._deploy()
+        yield from step_runs.deploy(self)
 
     def advice(self) -> str:
         return SETTINGS_KEPT

@@ -13,6 +13,7 @@ from collections.abc import Iterator
 
 from ..._checks.deployed import loaded
 from ..._text.words import some
+from .. import step_runs
 from ..context import PlanContext, RunContext
 from ..effects.model import STEP
 from ..messages import FIX_TASK
@@ -41,8 +42,8 @@ class Restart(Step):
         return [cls(tuple(stale), "activate", effects=tuple(effects))]
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield from self._own_playbook(
-            context, *extra_vars(**{STEP: {"names": [], "follow_ups": [], "restart": True}})
+        yield from step_runs.own_playbook(
+            self, context, *extra_vars(**{STEP: {"names": [], "follow_ups": [], "restart": True}})
         )
 
     def advice(self) -> str:

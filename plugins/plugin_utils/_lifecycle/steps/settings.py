@@ -16,7 +16,7 @@ from ..._kubespray.reach import Reach
 from ..._kubespray.selection import DOWNLOAD, FACTS
 from ..._live.cluster import Cluster
 from ..._text.words import some
-from .. import playbooks
+from .. import playbooks, step_runs
 from ..context import PlanContext, RunContext
 from ..differences.changes import UPGRADE_SETUP, Changes, come_too
 from ..messages import SETTINGS_KEPT, WHOLE_RUN
@@ -122,36 +122,39 @@ class Settings(Step):
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         if self.is_whole_run and not self.rolling:
-            yield from self._deploy()
+            yield from step_runs.deploy(self)
             return
         tags = ["--tags", self.tags] if self.tags else []
         given = extra_vars(**self.variables)
         if self.rolling:
             # Roll the control plane first: the handlers of cluster.yml would restart all API servers at once.
             part = _ONLY_CONTROL_PLANE if tags else _WITHOUT_DRAINS
-            yield from (self._snapshot(), *self._before_kubespray())
+            yield from (step_runs.snapshot(self), *step_runs.before_kubespray(self))
             yield [
                 RECONFIGURE,
                 *part,
                 *extra_vars(k8n_playbook="upgrade_cluster", **VARIABLES),
-                *self._skipped,
+                *step_runs.skipped(self),
             ]
-            yield [KUBESPRAY, *tags, *given, *self._skipped]
+            yield [KUBESPRAY, *tags, *given, *step_runs.skipped(self)]
             given = extra_vars(**{UPGRADE_SETUP: True})
         elif self.limited:
-            yield from (*self._before_kubespray(), [PREFLIGHT_WITH_FACTS])
-            yield [KUBESPRAY, *tags, *limit(*self.hosts), *self._skipped]
+            yield from (*step_runs.before_kubespray(self), [PREFLIGHT_WITH_FACTS])
+            yield [KUBESPRAY, *tags, *limit(*self.hosts), *step_runs.skipped(self)]
             given = []
         else:
             if self.variables.get(UPGRADE_SETUP):
-                yield self._snapshot()
+                yield step_runs.snapshot(self)
                 # That role gathers slow facts, which only the container engine's tasks need.
                 if "container-engine" not in self.tags:
                     tags += ["--skip-tags", "validate-container-engine"]
-            yield from (*self._before_kubespray(), [RECONFIGURE, *tags, *given, *self._skipped])
-        yield from self._after_kubespray()
+            yield from (
+                *step_runs.before_kubespray(self),
+                [RECONFIGURE, *tags, *given, *step_runs.skipped(self)],
+            )
+        yield from step_runs.after_kubespray(self)
         # A run with tags is planned only if there is no drift, so the hosts' state can be attributed to Kubespray.
-        yield from self._check(context, playbooks.VERIFY, *AFTER_DEPLOY, *given)
+        yield from step_runs.check(self, context, playbooks.VERIFY, *AFTER_DEPLOY, *given)
 
     def advice(self) -> str:
         return SETTINGS_KEPT

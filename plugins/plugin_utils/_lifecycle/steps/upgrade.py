@@ -10,12 +10,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 
 from ..._inventory.groups import hosts as hosts_of
 from ..._inventory.quorum import losses
 from ..._kubespray import versions
-from .. import playbooks
+from .. import playbooks, step_runs
 from ..context import Execution, RunContext, UpgradeContext
 from ..differences import changes
 from ..playbooks import AFTER_FULL_RUN, KUBESPRAY, Command, OnRunners, extra_vars
@@ -100,7 +101,7 @@ class Upgrade(Upgrading):
         nodes = self.nodes
         if nodes.cordons:
             yield _draining.uncordon(nodes.cordons)
-        yield from (self._snapshot(), *self._before_kubespray())
+        yield from (self._kept_snapshot(), *step_runs.before_kubespray(self))
         if context.remote:
             yield from self._before_workers(nodes.pending(_local(context.groups)))
             # Fix kube-proxy's ConfigMap now, which kubeadm has just reset. Otherwise the first batches would race to do
@@ -110,20 +111,20 @@ class Upgrade(Upgrading):
         elif nodes.done or nodes.dead or nodes.has_waves:
             yield from self._before_workers(nodes.pending([*nodes.control_plane, *nodes.others]))
             if workers := nodes.pending(nodes.workers):
-                yield _draining.Draining(self._kubespray, workers)
+                yield _draining.Draining(partial(step_runs.kubespray, self), workers)
         else:
-            yield _draining.Draining(self._kubespray, ())
+            yield _draining.Draining(partial(step_runs.kubespray, self), ())
         if self.control_plane:
             yield _KUBE_PROXY
-        yield from (*self._after_kubespray(), *self._check(context, *_ADOPT))
+        yield from (*step_runs.after_kubespray(self), *step_runs.check(self, context, *_ADOPT))
 
     def _before_workers(self, hosts: Sequence[str]) -> Iterator[Command]:
         yield from self._facts()
         if hosts:
-            yield _draining.Draining(self._kubespray, hosts)
+            yield _draining.Draining(partial(step_runs.kubespray, self), hosts)
         if done := [host for host in self.nodes.done if host not in self.nodes.dead]:
             tags = ",".join(["download", "facts", *self.nodes.cluster_tags])
-            yield [*self._kubespray(*done), "--tags", tags]
+            yield [*step_runs.kubespray(self, *done), "--tags", tags]
 
     def run(self, command: Command, execution: Execution) -> int:
         if self.roll and isinstance(command, _draining.Draining):

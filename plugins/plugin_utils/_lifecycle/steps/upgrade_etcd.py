@@ -13,6 +13,7 @@ from collections.abc import Iterator
 
 from ..._inventory.quorum import losses
 from ..._kubespray import versions
+from .. import step_runs
 from ..context import RunContext, UpgradeContext
 from ..playbooks import IN_UPGRADE, PREFLIGHT_WITH_FACTS, Command, limit
 from ..step import Step
@@ -61,10 +62,12 @@ class UpgradeEtcd(Upgrading):
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         yield from (
-            self._snapshot(),
+            self._kept_snapshot(),
             *(() if self._preflight_has_facts else self._facts()),
             ["k8n.cluster.etcd_v2_off", *limit(*self.hosts)],
         )
         # The next step checks the certificates and installs the container runtime.
         skipped = ["--skip-tags", "container-engine,etcd-secrets"] if self.roll else []
-        yield from ([*self._kubespray(host), "--tags", self.tags, *skipped] for host in self.hosts)
+        yield from (
+            [*step_runs.kubespray(self, host), "--tags", self.tags, *skipped] for host in self.hosts
+        )

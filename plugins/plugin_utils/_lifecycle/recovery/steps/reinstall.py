@@ -15,6 +15,7 @@ from typing import Any
 
 from ...._checks.deployed.situation import Situation
 from ...._inventory.deployed import Deployed
+from ... import step_runs
 from ...context import RunContext
 from ...messages import FIX_TASK
 from ...playbooks import AFTER_STEP, SNAPSHOT, VERIFY, Command, on_hosts
@@ -71,7 +72,10 @@ class Reinstall(Step):
         if self.control_plane:
             yield [SNAPSHOT]
         yield from (*work.prepare(), *work.keys_and_members(), *work.install())
-        yield from (on_hosts(finish=self.hosts), *self._check(context, VERIFY, *AFTER_STEP))
+        yield from (
+            on_hosts(finish=self.hosts),
+            *step_runs.check(self, context, VERIFY, *AFTER_STEP),
+        )
 
     def advice(self) -> str:
         return f"No data was deleted. {FIX_TASK}"

@@ -15,6 +15,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 
 from ...._text.outside import word
 from ...._text.words import some
+from ... import step_runs
 from ...context import RecoveryContext, RunContext
 from ...messages import DATA_KEPT, ETCD_RUNS, MOUNT
 from ...playbooks import Command, extra_vars
@@ -60,7 +61,9 @@ class Rejoin(Step):
         return cls(tuple(empty), "etcd_rejoin", {}, {}, effects, through=through)
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        return self._own_playbook(context, *extra_vars(k8n_rejoin={"members": self.hosts}))
+        return step_runs.own_playbook(
+            self, context, *extra_vars(k8n_rejoin={"members": self.hosts})
+        )
 
     def advice(self) -> str:
         return ETCD_RUNS

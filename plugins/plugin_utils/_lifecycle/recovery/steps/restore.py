@@ -15,6 +15,7 @@ from ...._inventory.deployed import Deployed
 from ...._inventory.quorum import majority
 from ...._live.cluster import Cluster
 from ...._text.words import some
+from ... import step_runs
 from ...context import RecoveryContext, RunContext
 from ...messages import DATA_KEPT, MOUNT
 from ...playbooks import Command, extra_vars
@@ -70,7 +71,7 @@ class Restore(Step):
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         given = {**self.variables, "members": self.hosts, "heads": self.heads}
-        return self._own_playbook(context, *extra_vars(k8n_restore=given))
+        return step_runs.own_playbook(self, context, *extra_vars(k8n_restore=given))
 
     def advice(self) -> str:
         return (

@@ -1,0 +1,84 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The ansible-playbook commands that several step kinds run, built from a step's fields."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from . import playbooks
+from .context import RunContext
+from .effects.model import STEP
+from .playbooks import ACTIVATE, AFTER_STEP, KUBESPRAY, SNAPSHOT, Command, extra_vars, limit
+from .step import Step
+
+
+def snapshot(step: Step) -> Command:
+    return [SNAPSHOT, *limit(step.through)]
+
+
+def kubespray(step: Step, *hosts: str) -> Command:
+    return [
+        KUBESPRAY,
+        *limit(*hosts),
+        *extra_vars(k8n_playbook=step.playbook, **step.variables),
+        *skipped(step),
+    ]
+
+
+def skipped(step: Step) -> tuple[str, ...]:
+    """The --skip-tags arguments that protect cert-manager, for every run that may reach Kubespray's add-ons."""
+    return playbooks.SKIP_CERT_MANAGER if step.kept_namespace and step.runs_cert_manager else ()
+
+
+def settings(step: Step, before_run: bool = False) -> list[str]:
+    follow_ups = [each for each in step.follow_ups if each["before_run"] == before_run]
+    given = {"names": step.activates, "follow_ups": follow_ups, "restart": not before_run}
+    return extra_vars(**{STEP: given}) if step.activates else []
+
+
+def before_kubespray(step: Step) -> Iterator[Command]:
+    if any(each["before_run"] for each in step.follow_ups):
+        yield [ACTIVATE, *settings(step, before_run=True)]
+
+
+def after_kubespray(step: Step) -> Iterator[Command]:
+    if skipped(step):
+        yield [KUBESPRAY, *playbooks.UPDATE_CERT_MANAGER]
+    # Back up a new encryption key before all Secrets depend on it.
+    if any(each["action"] == "rewrite" for each in step.follow_ups):
+        yield [SNAPSHOT]
+    if step.activates:
+        yield [ACTIVATE, *settings(step)]
+
+
+def check(step: Step, context: RunContext, *command: str) -> Iterator[Command]:
+    fetch = step.outdates_kubeconfig and (context.folder / "artifacts/admin.conf").exists()
+    if step.verifies:
+        yield [
+            *command,
+            *(extra_vars(k8n_fetch_kubeconfig=True) if fetch else []),
+            *settings(step),
+        ]
+
+
+def deploy(step: Step) -> Iterator[Command]:
+    given = extra_vars(**step.variables)
+    yield from (snapshot(step), *before_kubespray(step))
+    # deploy also activates and verifies, but it records no settings if it skips tags.
+    yield [playbooks.DEPLOY, *given, *skipped(step), *settings(step)]
+    if skipped(step):
+        yield from after_kubespray(step)
+        yield [playbooks.VERIFY, *playbooks.AFTER_DEPLOY, *given, *settings(step)]
+
+
+def own_playbook(step: Step, context: RunContext, *arguments: str) -> Iterator[Command]:
+    if step.through:
+        yield snapshot(step)
+    yield [f"k8n.cluster.{step.playbook}", *arguments]
+    yield from check(step, context, playbooks.VERIFY, *AFTER_STEP)
