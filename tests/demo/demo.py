@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`make demo`: from a list of addresses to Ready nodes on real SSH hosts, with three mistakes on the way.
+"""`make demo`: go from a list of addresses to Ready nodes on real SSH hosts, three of which have a fault.
 
-Where Kubespray or a Go toolchain is missing it ends earlier, and says so.
+If Kubespray or a Go toolchain is missing, the demo stops earlier and explains why.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ ROOT = HERE.parent.parent
 WORK = ROOT / ".demo"
 LAB = [sys.executable, str(ROOT / "tests" / "lab" / "lab.py")]
 SPEC = HERE / "lab.yml"
-# The mistakes in lab.yml: host, what is wrong there, and the id by which preflight must name it.
+# The faults in lab.yml by host: a description, and the id of the check that preflight must report.
 MISTAKES = {
     "node-10-77-1-12": ("an SSH user without sudo", "sudo_password_required"),
     "node-10-77-2-11": (
@@ -45,20 +45,20 @@ MISTAKES = {
     ),
     "node-10-77-3-11": ("a wrong hostname", "hostname_mismatch"),
 }
-# Kubespray's failing task where there is no way out: everything before it has run.
+# Matches the Kubespray task that fails without internet access, after all earlier tasks have run.
 FIRST_DOWNLOAD = re.compile(r"download", re.IGNORECASE)
-# The hosts' downloads come from there, by the servers whose process is noted in the file.
+# The address of the download servers, and the file that holds their process ID.
 GATEWAY = "10.77.1.1"
 SERVERS = "servers.pid"
 
 
 class DemoError(Exception):
-    """The demo did not go as it must; the text says where."""
+    """A step of the demo had an unexpected result. The message names the step."""
 
 
 @dataclass(frozen=True)
 class Run:
-    """An ended ansible-playbook."""
+    """The exit status and output of an ansible-playbook run."""
 
     code: int
     output: str
@@ -69,7 +69,7 @@ def title(text: str) -> None:
 
 
 def playbook(name: str, *arguments: str, callback: str = "default") -> Run:
-    """Run one of our playbooks in the demo's folder, showing its output while it comes."""
+    """Run one of our playbooks in the demo directory, streaming its output."""
     command = ["ansible-playbook", f"k8n.cluster.{name}", *arguments]
     print(f"$ cd {WORK} && {shlex.join(command)}", flush=True)
     env = {key: value for key, value in os.environ.items() if not key.startswith("ANSIBLE_")}
@@ -95,7 +95,7 @@ def playbook(name: str, *arguments: str, callback: str = "default") -> Run:
 
 @dataclass(frozen=True)
 class Stage:
-    """What the demo is played on: its hosts in lab.yml, and what is added to the lab, the inventory and group_vars."""
+    """A variant of the demo: its hosts from lab.yml, and additions to the lab, the inventory and group_vars."""
 
     hosts: Sequence[str]
     lab: Mapping[str, object] = field(default_factory=dict)
@@ -107,13 +107,13 @@ class Stage:
 
 
 def stage(first_download: bool) -> Stage:
-    """To Ready nodes where that is possible here, else up to Kubespray's first download; it says why."""
+    """Choose the variant: up to Ready nodes if possible, else up to Kubespray's first download."""
     spec = yaml.safe_load(SPEC.read_text(encoding="utf-8"))
     every = [host["name"] for host in spec["hosts"]]
     closed = {"closed.yml": (HERE / "group_vars_closed.yml").read_text(encoding="utf-8")}
     earlier = Stage(every, group_vars=closed)
     if first_download:
-        # The tests say what Ansible finds: with another ansible-core than Kubespray's, no Kubespray.
+        # Use the tests' collections path, which omits Kubespray if it does not support the running ansible-core.
         paths = os.environ.get("ANSIBLE_COLLECTIONS_PATH", earlier.collections)
         return replace(earlier, collections=paths)
     if _closed.use_installed() is None:
@@ -128,7 +128,7 @@ def stage(first_download: bool) -> Stage:
         lambda text: print(f"  {time.monotonic() - began:4.0f} s  {text}", flush=True)
     )
     return Stage(
-        # Each with a mistake; more would only take longer on one machine.
+        # Only the hosts with a fault; more hosts would just take longer on one machine.
         [host for host in every if host in MISTAKES],
         lab={"kubernetes": True},
         group_vars=place.group_vars(GATEWAY),
@@ -138,7 +138,7 @@ def stage(first_download: bool) -> Stage:
 
 
 def up(chosen: Stage) -> None:
-    """Boot the hosts and lay out what a user would have written."""
+    """Boot the hosts, and write the files that a user would write."""
     title(f"{len(chosen.hosts)} hosts in three subnets, over real SSH; three of them are broken")
     for host, (mistake, _id) in MISTAKES.items():
         print(f"  {host}: {mistake}")
@@ -169,7 +169,7 @@ def up(chosen: Stage) -> None:
 
 
 def serve() -> None:
-    """Start what the hosts download from; it goes on after the demo, until `make demo-down`."""
+    """Start the download servers. They keep running after the demo, until `make demo-down`."""
     with (WORK / "servers.log").open("wb") as log:
         process = subprocess.Popen(
             [sys.executable, str(ROOT / "tests" / "e2e" / "serve.py"), GATEWAY],
@@ -183,11 +183,11 @@ def serve() -> None:
 
 
 def stop_servers() -> None:
-    """End them, if they are there."""
+    """Stop the download servers, if they are running."""
     try:
         os.kill(int((WORK / SERVERS).read_text()), signal.SIGTERM)
     except (OSError, ValueError):
-        return  # none was started, or it has ended
+        return  # never started, or already exited
 
 
 def expect(run: Run, code: int, what: str) -> None:
@@ -196,7 +196,7 @@ def expect(run: Run, code: int, what: str) -> None:
 
 
 def demo(chosen: Stage) -> str:
-    """Everything in order; returns the honest last lines."""
+    """Run all steps of the demo, and return the closing text."""
     up(chosen)
     title("1. preflight: every problem on every host, in one table; this run is expected to fail")
     first = playbook("preflight")
@@ -220,7 +220,7 @@ def demo(chosen: Stage) -> str:
     if not chosen.to_ready:
         return verdict(playbook("deploy", "-b"))
     fetch = ("-e", '{"k8n_fetch_kubeconfig": true}')
-    # Kubespray's thirteen hundred tasks in some fifty lines.
+    # The progress callback condenses Kubespray's 1,300 tasks into about fifty lines.
     ran = playbook("deploy", "-b", *fetch, callback="k8n.cluster.progress")
     expect(ran, 0, "deploy")
     if "Workload test passed" not in ran.output:
@@ -229,7 +229,7 @@ def demo(chosen: Stage) -> str:
 
 
 def nodes(chosen: Stage) -> str:
-    """The nodes as kubectl shows them from this machine, where the kubeconfig is, and what to try next."""
+    """Return the closing text: the output of `kubectl get nodes`, the kubeconfig path and what to try next."""
     kubectl = WORK / "kubectl"
     shutil.copy(chosen.kubectl, kubectl)
     kubectl.chmod(0o755)
@@ -249,7 +249,7 @@ def nodes(chosen: Stage) -> str:
 
 
 def verdict(run: Run) -> str:
-    """How far deploy went and why, from what it printed."""
+    """Return a summary of how far deploy got and why it stopped, based on its output."""
     named = "The three mistakes were named by preflight, fixed by prepare, and the second preflight found nothing.\n"
     if "Kubespray is not installed" in run.output:
         return named + (
@@ -282,7 +282,7 @@ def verdict(run: Run) -> str:
 
 
 def main() -> int:
-    """Run or remove the demo; 1 and a sentence where it does not go as it must."""
+    """Run or remove the demo. Return 1 if it fails."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--down", action="store_true", help="remove everything that the demo made")
     parser.add_argument(

@@ -1,12 +1,12 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One of the logins has no sudo; root's password on these hosts is "root", and su grants what is missing.
+# One SSH user has no sudo rights. prepare grants them through su, with the lab's root password.
 prepare_grant_via: su
 prepare_su_password: root
 prepare_passwordless_sudo: true
 
-# The hosts have no name server that answers; what preflight says of that is right, and wanted here.
+# The hosts deliberately have no working name server, so turn off the checks that report it.
 k8n_checks:
   name_server_missing: "off"
   name_server_silent: "off"

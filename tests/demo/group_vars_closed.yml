@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Only where the demo ends at the first download.
-# A container has no kernel modules of its own, and these hosts have no way out to pull images.
+# Used only if the demo stops at the first download.
+# Containers have no kernel modules of their own, and these hosts have no internet access to pull images.
 kube_network_plugin: cni
 kube_proxy_mode: iptables
 dns_mode: none

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Five hosts in three subnets, three of them with a mistake that real machines have.
+# Five hosts in three subnets, three of them with a realistic fault.
 name: demo
 hosts:
   - {name: node-10-77-1-11, address: 10.77.1.11}

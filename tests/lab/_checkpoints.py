@@ -17,15 +17,15 @@ from _guests import podman
 from _run import one_at_a_time, run
 from _spec import LabError
 
-# With overlayfs whiteouts and attributes. Times are compared to the nanosecond.
+# Preserves overlayfs whiteouts and extended attributes, and compares times to the nanosecond.
 _RSYNC = ("rsync", "-aHXS", "--numeric-ids", "--delete", "--mkpath", "--modify-window=-1")
 _VANISHED = 24
 
 
 def save(lab, target):
-    """All guests are frozen at once, so the copy is what a power loss would leave. They then keep running.
+    """Save a checkpoint. All guests are paused at once, so it equals the state after a power loss.
 
-    Unchanged files are hard links to the checkpoints beside target.
+    The guests keep running afterwards. Unchanged files are hard links into the checkpoints next to `target`.
     """
     if target.exists() and not (target / "images").is_file():
         raise LabError(f"{target} exists and is not a checkpoint. Name a new directory.")
@@ -41,7 +41,7 @@ def save(lab, target):
     names = [lab.container(guest) for guest in lab.guests]
     for name in disks:
         (partial / name).mkdir(parents=True)
-    # Most is copied beforehand, so that no lease expires during the freeze.
+    # Copy most data before the pause, so that no lease expires during it.
     _each(copy, disks)
     try:
         podman("pause", *names)
@@ -58,12 +58,12 @@ def save(lab, target):
 
 
 def is_usable(lab, source):
-    """A checkpoint has only the changes to the guest image."""
+    """Return True if `source` was saved with the same guests and images, since it holds only the differences."""
     return (source / "images").is_file() and (source / "images").read_text() == _images(lab)
 
 
 def restore(lab, source):
-    """Guests that exist get only the differences."""
+    """Boot the guests from a checkpoint. For existing guests, only the differences are copied."""
     if not is_usable(lab, source):
         raise LabError(
             f"{source} is not a checkpoint of these hosts and this guest image. Save a new one."
@@ -78,7 +78,7 @@ def restore(lab, source):
             podman("container", "cleanup", name)
         else:
             _guests.create(lab, guest, _guests.ensure_image(guest.release))
-            # The first use of a volume resets its owner and mode.
+            # Start the guest once now, because the first use of a volume resets its owner and mode.
             podman("start", name)
             podman("stop", "-t", "0", name)
     disks = {**_disks(lab), "state": lab.state}

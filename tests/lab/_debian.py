@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where images get Debian's packages: from where this machine has its own, which may be a mirror."""
+"""The Debian package sources for image builds: the same as this machine's, which may be a mirror."""
 
 from __future__ import annotations
 
@@ -10,16 +10,16 @@ from pathlib import Path
 
 from _run import run
 
-# Of the package debian-archive-keyring, which `make setup` installs: the keys of every release.
+# The keys of all releases, from the package debian-archive-keyring, which `make setup` installs.
 KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
-# Beside the release itself.
+# The suffixes of the suites to include.
 PARTS = ("", "-updates", "-security")
 
 
 def sources(release: str, folder: Path) -> list[Path]:
-    """What mmdebstrap is told of it: a file, written into that folder, with apt's lines for that release.
+    """Write a sources.list for `release` into `folder`, and return it as mmdebstrap arguments.
 
-    None where apt has no lists of a Debian, and mmdebstrap takes what it has been built with.
+    Return [] if apt has no Debian sources, so that mmdebstrap uses its default.
     """
     listed = run(
         "apt-get", "indextargets", "--format", "$(REPO_URI) $(RELEASE)",
@@ -34,6 +34,6 @@ def sources(release: str, folder: Path) -> list[Path]:
     if not lines:
         return []
     path = folder / "sources.list"
-    # Each is listed once for every architecture.
+    # Remove duplicates: apt lists each source once per architecture.
     path.write_text("".join(dict.fromkeys(lines)), encoding="utf-8")
     return [path]

@@ -2,10 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Many hosts for measurements: namespaces with an own root filesystem and a real sshd, without systemd.
+"""Many lightweight hosts for benchmarks: namespaces with their own root filesystem and sshd, without systemd.
 
-All of them are behind one network namespace, in which whoever wants to reach them has to run (see inside()): the
-machine's own network is not touched.
+They are reachable only from one network namespace (see inside()), so the machine's own network is unchanged.
 """
 
 from __future__ import annotations
@@ -33,11 +32,11 @@ NETWORK = ipaddress.IPv4Network("10.116.0.0/16")
 HOSTS_PER_SUBNET = 100
 MAX_HOSTS = 1000
 BOOT_SECONDS = 300
-LOGIN_ID = 1000  # of the login "server" in the image
+LOGIN_ID = 1000  # the UID of the user "server" in the image
 
 
 def fleet(count: int) -> Lab:
-    """The fleet of so many hosts, a hundred in a /24."""
+    """Return a Lab of `count` hosts, a hundred per /24."""
     if not 1 <= count <= MAX_HOSTS:
         raise LabError(f"A fleet has 1 to {MAX_HOSTS} hosts, not {count}.")
     guests = []
@@ -49,12 +48,12 @@ def fleet(count: int) -> Lab:
 
 
 def inside(*argv: str) -> list[str]:
-    """The command that runs argv where the fleet can be reached."""
+    """Return a command that runs `argv` in the network namespace that can reach the fleet."""
     return ["nsenter", f"--net={NETNS / CONTROL}", *argv]
 
 
 def up(count: int) -> Lab:
-    """Start so many hosts anew and write their login files into the state folder."""
+    """Start `count` new hosts, and write their SSH files into the state directory."""
     lab = fleet(count)
     down()
     lab.state.mkdir(parents=True)
@@ -72,7 +71,7 @@ def up(count: int) -> Lab:
 
 
 def _network(lab: Lab) -> None:
-    """A bridge a subnet and a cable a host, in three steps whose cost does not depend on a process a host."""
+    """Create a bridge per subnet and a veth pair per host, using `ip -batch` to start few processes."""
     run(
         "ip", "-batch", "-",
         stdin="\n".join(f"netns add {name}" for name in (CONTROL, *map(_netns, lab.guests))),
@@ -108,7 +107,7 @@ def _netns(guest: Guest) -> str:
 
 
 def _login_layer(lab: Lab, public_key: str) -> Path:
-    """What all hosts have beside the image: the keys that may log in."""
+    """Create the overlay layer with the authorized keys, which all hosts share."""
     layer = lab.state / "login"
     for home, owner in ((layer / "home" / "server", LOGIN_ID), (layer / "root", 0)):
         (home / ".ssh").mkdir(parents=True)
@@ -146,7 +145,7 @@ def _start(lab: Lab, guest: Guest, lower: str) -> str:
 
 
 def _wait(lab: Lab) -> None:
-    """Until every sshd listens."""
+    """Wait until every sshd listens."""
     deadline = time.monotonic() + BOOT_SECONDS
     for guest in lab.guests:
         log = lab.state / "hosts" / guest.name / "log"
@@ -157,13 +156,13 @@ def _wait(lab: Lab) -> None:
 
 
 def down() -> None:
-    """Remove the fleet, whatever of it is there: processes, network, mounts and files."""
+    """Remove whatever exists of the fleet: processes, network, mounts and files."""
     state = Lab(NAME, ()).state
     names = [path.name for path in NETNS.glob(f"{CONTROL}*")]
     inodes = {(NETNS / name).stat().st_ino for name in names}
     for path in state.glob("hosts/*/pid"):
         pid = int(path.read_text(encoding="utf-8"))
-        # The number may long be another process's.
+        # The PID may have been reused by another process.
         if _network_of(pid) in inodes:
             os.kill(pid, signal.SIGKILL)
     deadline = time.monotonic() + 10
@@ -182,7 +181,7 @@ def down() -> None:
 
 
 def _network_of(pid: int) -> int | None:
-    """The network namespace that a process is in, None if there is no such process."""
+    """Return the inode of a process's network namespace, or None if the process does not exist."""
     try:
         return os.stat(f"/proc/{pid}/ns/net").st_ino
     except OSError:

@@ -22,7 +22,7 @@ from _spec import FAULTS, HERE, SERVICES, STATE_ROOT, Guest, Lab, LabError
 
 BOOT_SECONDS = 300
 IMAGE_FILES = HERE / "image"
-# Needed by podman 4 with runc on a machine that still has cgroup v1; an ordinary machine needs nothing.
+# Settings that podman 4 with runc needs on a machine with cgroup v1. Other machines need none.
 CGROUP_V1_CONF = """\
 [containers]
 default_ulimits = ["nofile=20000:20000", "nproc=32768:32768"]
@@ -31,7 +31,8 @@ cgroup_manager = "cgroupfs"
 events_logger = "file"
 runtime = "runc"
 """
-# Pods need mounts, devices and cgroups of their own, and folders that are no overlay, on which theirs can lie.
+# Pods need their own mounts, devices and cgroups. The volumes provide directories that are not on overlayfs, which
+# cannot be nested.
 FOR_KUBERNETES = (
     "--privileged", "--cgroupns=private",
     "--volume", "/var/lib/containerd", "--volume", "/var/lib/kubelet", "--volume", "/var/lib/etcd",
@@ -53,7 +54,7 @@ done
 cd /
 exec unshare --cgroup /sbin/init
 """
-# Read where Kubespray's containerd_extra_args imports it, which only a machine without CAP_SYS_RESOURCE needs.
+# Used only if containerd_extra_args imports it, which is needed on a machine without CAP_SYS_RESOURCE.
 CONTAINERD_CONF = """\
 mkdir -p /etc/containerd/conf.d
 cat > /etc/containerd/conf.d/lab.toml <<'CONF'
@@ -63,7 +64,7 @@ version = 3
 CONF
 """
 
-# The guests have the machine's cgroups, which kubelet and kubeadm refuse from Kubernetes 1.35 on; preflight says so.
+# The guests inherit the machine's cgroup v1, which preflight reports and Kubernetes 1.35 rejects by default.
 CGROUP_V1_VARS = """\
 kubelet_fail_cgroup_v1: false
 kubeadm_ignore_preflight_errors: [SystemVerification]
@@ -71,7 +72,7 @@ kubeadm_ignore_preflight_errors: [SystemVerification]
 
 
 def podman(*argv: object, stdin: str | None = None, check: bool = True) -> str:
-    """Run podman with what this machine needs and return its standard output."""
+    """Run podman with the configuration that this machine needs, and return its stdout."""
     env = dict(os.environ)
     if _cgroup_v1():
         env["CONTAINERS_CONF"] = str(_cgroup_v1_conf())
@@ -79,8 +80,8 @@ def podman(*argv: object, stdin: str | None = None, check: bool = True) -> str:
 
 
 def build(name: str, folder: Path, *options: str) -> None:
-    """Build an image from the Containerfile of a folder, on a base that is here."""
-    # podman's look into its cache fails where another image is removed at that moment.
+    """Build an image from the Containerfile in `folder`. The base image must exist locally."""
+    # --no-cache, because podman's cache lookup fails if another image is removed at the same time.
     podman("build", "-q", "--pull=never", "--no-cache", "-t", name, *options, folder)
 
 
@@ -89,7 +90,7 @@ def _cgroup_v1() -> bool:
 
 
 def _cgroup_v1_conf() -> Path:
-    """The file, never seen half-written: several podmans boot guests at the same time."""
+    """Return the path of containers.conf. It is written atomically, because several podman processes read it."""
     conf = STATE_ROOT / "containers.conf"
     if not conf.is_file():
         STATE_ROOT.mkdir(exist_ok=True)
@@ -100,7 +101,7 @@ def _cgroup_v1_conf() -> Path:
 
 
 def ensure_image(release: str) -> str:
-    """Build the guest image unless its files are unchanged since it was built."""
+    """Return the guest image's name, building the image first if its files have changed."""
     with one_at_a_time():
         return _ensure_image(release)
 
@@ -127,7 +128,7 @@ def _base_image(release: str) -> str:
 
 
 def debian(release: str, name: str, *options: str) -> str:
-    """Debian's image from a container registry where one is reachable, else one of this name, made by mmdebstrap."""
+    """Return a Debian base image: from Docker Hub if it is reachable, else built by mmdebstrap as `name`."""
     public = f"docker.io/library/debian:{release}"
     if podman("pull", "-q", public, check=False):
         return public
@@ -146,7 +147,7 @@ def debian(release: str, name: str, *options: str) -> str:
 
 
 def create(lab: Lab, guest: Guest, image: str) -> None:
-    """A blank guest that is off."""
+    """Create a blank guest without starting it."""
     name = lab.container(guest)
     rights = FOR_KUBERNETES if guest.kubernetes else ("--cap-add", "SYS_ADMIN,NET_ADMIN,NET_RAW")
     script = SHARED_MOUNTS + (CGROUP_V1_INIT if _cgroup_v1() else "exec /sbin/init")
@@ -168,7 +169,7 @@ def boot(lab: Lab, guest: Guest, image: str, public_key: str) -> str:
     scripts += [SERVICES[service].read_text(encoding="utf-8") for service in guest.services]
     scripts += [FAULTS[fault].read_text(encoding="utf-8") for fault in guest.faults]
     scripts.append("cat /etc/ssh/ssh_host_ed25519_key.pub")
-    # In one go: to start podman costs more than most of what is done.
+    # Run all scripts in one call, because starting podman takes longer than most of them.
     parts = [
         f"sh -s <<'END OF {number}'\n{script}\nEND OF {number}\n"
         for number, script in enumerate(scripts)
@@ -179,20 +180,20 @@ def boot(lab: Lab, guest: Guest, image: str, public_key: str) -> str:
 
 
 def off(lab: Lab, guest: Guest) -> None:
-    """Cut the guest's power: nothing in it is asked, and it tells nothing to anybody."""
-    # First the network: its kernel, which lives on, would tell the other ends of its connections.
+    """Simulate a power loss: the guest neither shuts down nor closes its connections."""
+    # Unplug the network first; otherwise the shared kernel would reset the guest's connections.
     _network.unplug(guest)
     podman("kill", lab.container(guest))
 
 
 def on(lab: Lab, guest: Guest) -> None:
-    """Start a guest again whose power was cut; its disk is as it was, its /tmp and /run are empty."""
+    """Power on a guest. Its disk is unchanged, but /tmp and /run are empty."""
     podman("start", lab.container(guest))
     _started(lab, guest)
 
 
 def reinstall(lab: Lab, guest: Guest) -> None:
-    """Replace a guest whose power was cut by a blank one, and update the lab's known_hosts."""
+    """Replace a powered-off guest with a blank one, and update the lab's known_hosts."""
     podman("rm", "-f", "-v", "-t", "0", lab.container(guest))
     public_key = (lab.state / "id_ed25519.pub").read_text(encoding="utf-8").strip()
     line = boot(lab, guest, ensure_image(guest.release), public_key)
@@ -201,7 +202,7 @@ def reinstall(lab: Lab, guest: Guest) -> None:
 
 
 def _started(lab: Lab, guest: Guest) -> None:
-    """Give a guest that has just been started its network, and wait for its sshd."""
+    """Connect a just-started guest to the network, and wait for its sshd."""
     name = lab.container(guest)
     _network.plug(guest, int(podman("inspect", "-f", "{{.State.Pid}}", name)))
     deadline = time.monotonic() + BOOT_SECONDS
@@ -215,7 +216,7 @@ def _started(lab: Lab, guest: Guest) -> None:
 
 
 def _answers(guest: Guest) -> bool:
-    """Whether its sshd takes connections."""
+    """Return True if the guest's sshd accepts connections."""
     try:
         with socket.create_connection((str(guest.address), 22), timeout=1) as connection:
             return connection.recv(4) == b"SSH-"
@@ -224,7 +225,7 @@ def _answers(guest: Guest) -> bool:
 
 
 def _first_boot(lab: Lab, guest: Guest, public_key: str) -> str:
-    """What a fresh installation has: the login's key, root's key, its own name in /etc/hosts, a name server."""
+    """Return a script that sets up a fresh guest: SSH keys, hostname, /etc/hosts and name server."""
     resolver = f"nameserver {lab.name_server}\\n" if lab.name_server else ""
     return f"""set -eu
 echo LAB_GATEWAY={guest.gateway} > /etc/lab
@@ -242,7 +243,7 @@ chown -R server:server /home/server/.ssh
 
 
 def up(lab: Lab) -> None:
-    """Boot every guest of the lab and write its login files into the state folder."""
+    """Boot every guest of the lab, and write its SSH files into the state directory."""
     down(lab)
     lab.state.mkdir(parents=True)
     lab.state.chmod(0o700)
@@ -257,7 +258,7 @@ def up(lab: Lab) -> None:
 
 
 def prepare_machine(lab: Lab) -> None:
-    """The kernel limits and the network that the guests need."""
+    """Raise the kernel limits and create the network that the guests need."""
     if len(lab.guests) > 20 or any(guest.kubernetes for guest in lab.guests):
         run(
             "sysctl",
@@ -270,14 +271,14 @@ def prepare_machine(lab: Lab) -> None:
 
 
 def make_key(lab: Lab) -> str:
-    """The key that logs into the lab's hosts, new in its state folder: the public one."""
+    """Generate the lab's SSH key in its state directory, and return the public key."""
     key = lab.state / "id_ed25519"
     run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", f"k8n-lab-{lab.name}", "-f", key)
     return key.with_suffix(".pub").read_text(encoding="utf-8").strip()
 
 
 def write_logins(lab: Lab, host_keys: list[str]) -> None:
-    """What an SSH client or Ansible needs, into the lab's state folder; host_keys are lines of a known_hosts."""
+    """Write known_hosts, ssh_config and vars.yml into the state directory. `host_keys` holds known_hosts lines."""
     key, known = lab.state / "id_ed25519", lab.state / "known_hosts"
     known.write_text("\n".join(host_keys) + "\n", encoding="utf-8")
     blocks = [
@@ -286,8 +287,8 @@ def write_logins(lab: Lab, host_keys: list[str]) -> None:
         for guest in lab.guests
     ]
     (lab.state / "ssh_config").write_text("\n".join(blocks), encoding="utf-8")
-    # As inventory variables: set through the environment they are lost in the middle of a Kubespray run,
-    # whose kubespray_defaults holds an empty ansible_ssh_common_args.
+    # Use inventory variables. Values from the environment are lost during a Kubespray run, because kubespray_defaults
+    # sets an empty ansible_ssh_common_args.
     (lab.state / "vars.yml").write_text(
         f"---\nansible_user: server\nansible_ssh_private_key_file: {key}\n"
         f"ansible_ssh_common_args: -o UserKnownHostsFile={known} -o StrictHostKeyChecking=yes\n"
@@ -297,8 +298,8 @@ def write_logins(lab: Lab, host_keys: list[str]) -> None:
 
 
 def down(lab: Lab) -> None:
-    """Remove the lab's guests, network and files, whatever of them is there."""
-    # Of a guest whose processes somebody else killed podman learns by failing to remove it: the second time it can.
+    """Remove whatever exists of the lab's guests, network and files."""
+    # Try twice: if a guest's processes were killed externally, podman notices only when the first removal fails.
     for last in (False, True):
         if names := podman("ps", "-aq", "--filter", f"label=k8n.lab={lab.name}").split():
             podman("rm", "-f", "-v", "-t", "0", *names, check=last)
@@ -308,7 +309,7 @@ def down(lab: Lab) -> None:
 
 
 def clean() -> None:
-    """Remove the images that ensure_image() made, unless a guest of some lab still runs on them."""
+    """Remove the images that ensure_image() built, except those that a guest still uses."""
     images = podman("images", "-q", "--filter", "reference=localhost/k8n-*").split()
     if images:
         podman("rmi", *dict.fromkeys(images), check=False)

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The lab's network: one bridge a /24 on this machine, closed to everything outside the lab.
+"""The lab's network: one bridge per /24 on this machine, isolated from everything outside the lab.
 
-Podman's own networks are not used: they masquerade between subnets, so that etcd's TLS refuses its peers,
-and each firewall driver of netavark does it in another place.
+Podman's own networks are not used. They masquerade between subnets, which makes etcd's TLS reject its peers, and each
+of netavark's firewall drivers does so in a different place.
 """
 
 from __future__ import annotations
@@ -16,16 +16,15 @@ import json
 from _run import run
 from _spec import Guest, Lab, LabError
 
-# The kernel has one table of neighbours for all hosts on this machine: where dozens know each other there is no room
-# in it, and packets are lost that no host and no firewall drops.
+# All guests share the kernel's neighbour table. With dozens of them it overflows, and packets are silently lost.
 NEIGHBOURS = [
     f"net.ipv4.neigh.default.gc_thresh{step}={size}"
     for step, size in enumerate((8192, 32768, 65536), 1)
 ]
 
-# The last part of the address on which tests/e2e serves DNS to Kubernetes hosts.
+# The last octet of the address on which tests/e2e serves DNS to Kubernetes hosts.
 DNS_HOST = 253
-# Not subject to containers' or docker's default policy for forwarded packets.
+# Exempts lab traffic from the default forwarding policy that a container engine such as Docker may set.
 FORWARD_RULE = ("FORWARD", "-i", "k8n+", "-o", "k8n+", "-j", "ACCEPT")
 
 
@@ -42,7 +41,7 @@ def _alias(lab: Lab) -> str:
 
 
 def _bridges() -> dict[str, str]:
-    """Name -> alias of every bridge on this machine."""
+    """Map the name of every bridge on this machine to its alias."""
     links = json.loads(run("ip", "-json", "link", "show", "type", "bridge").stdout or "[]")
     return {link["ifname"]: link.get("ifalias", "") for link in links if link}
 
@@ -52,7 +51,7 @@ def _table(lab: Lab) -> str:
 
 
 def up(lab: Lab) -> None:
-    """Make the bridges, the routes between them and the wall around them."""
+    """Create the bridges, enable routing between them, and block traffic to the outside."""
     present = _bridges()
     for subnet in lab.subnets:
         name = bridge(subnet)
@@ -72,7 +71,7 @@ def up(lab: Lab) -> None:
         run("iptables", "-I", *FORWARD_RULE)
     mine = ", ".join(f'"{bridge(subnet)}"' for subnet in lab.subnets)
     answering = ", ".join(str(subnet[DNS_HOST]) for subnet in lab.subnets)
-    # Port 53 of the gateway is the silent name server: dropped, not refused.
+    # The gateway simulates an unresponsive name server by dropping packets to port 53.
     rules = f"""
     table inet {_table(lab)} {{
       chain input {{
@@ -94,27 +93,27 @@ def _veth(guest: Guest) -> str:
 
 
 def plug(guest: Guest, pid: int) -> None:
-    """Give the guest whose init has this pid its eth0."""
+    """Create eth0 in the guest whose init process has this `pid`."""
     outside = _veth(guest)
     inside = ("nsenter", "-t", pid, "-n", "ip")
     run("ip", "link", "add", outside, "type", "veth", "peer", "name", "eth0", "netns", pid)
     run("ip", "link", "set", outside, "master", bridge(guest.subnet), "up")
     run(*inside, "addr", "add", f"{guest.address}/24", "dev", "eth0")
-    # The same at each boot, or its neighbours could not reach it until their ARP entries expire.
+    # Keep the MAC address across boots; otherwise neighbours could not reach the guest until their ARP entries expire.
     run(*inside, "link", "set", "eth0", "address", _mac(guest.address), "up")
     run(*inside, "route", "add", "default", "via", guest.gateway)
 
 
 def unplug(guest: Guest) -> None:
-    """Take the guest's eth0 away."""
+    """Remove the guest's eth0."""
     run("ip", "link", "del", _veth(guest))
 
 
 def down(lab: Lab) -> None:
-    """Remove what up() made; nothing of another lab."""
+    """Remove what up() created, without affecting other labs."""
     for name, alias in _bridges().items():
         if alias == _alias(lab):
-            # A guest's end can outlive it while its sockets linger.
+            # A veth pair can outlive its guest while sockets linger.
             for guest in lab.guests:
                 run("ip", "link", "del", _veth(guest), check=False)
             run("ip", "link", "del", name)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Commands, run without a shell, whose failure a person can read."""
+"""Run commands without a shell, with readable error messages."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from _spec import STATE_ROOT, LabError
 
 @contextmanager
 def one_at_a_time() -> Iterator[None]:
-    """Keep apart what labs that go up and down at the same time share: images, and the machine's own rules."""
+    """Hold a lock on what concurrent labs share: the images and the machine's firewall rules."""
     STATE_ROOT.mkdir(exist_ok=True)
     with (STATE_ROOT / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -29,7 +29,7 @@ def run(
     check: bool = True,
     env: Mapping[str, str] | None = None,
 ) -> subprocess.CompletedProcess[str]:
-    """Run argv and return what it said; raises LabError where it fails or does not exist."""
+    """Run a command and capture its output. Raises LabError if it fails or is not installed."""
     words: Sequence[str] = [str(word) for word in argv]
     try:
         done = subprocess.run(

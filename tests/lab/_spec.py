@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a lab consists of, read from its spec file."""
+"""The definition of a lab, read from its spec file."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ RELEASES = ("bookworm", "trixie")
 
 
 class LabError(Exception):
-    """Something about the lab that its user can fix; the text says how."""
+    """An error that the lab's user can fix. The message explains how."""
 
 
 @dataclass(frozen=True)
@@ -32,7 +32,7 @@ class Guest:
     faults: tuple[str, ...]
     release: str
     services: tuple[str, ...] = ()
-    # Whether it can run pods: tests/lab/README.md says what that costs.
+    # True if the guest can run pods. tests/lab/README.md describes the cost.
     kubernetes: bool = False
 
     @property
@@ -65,7 +65,7 @@ class Lab:
 
 
 def load(path: Path) -> Lab:
-    """Read a spec file; raises LabError with every mistake in it."""
+    """Read a spec file. Raises LabError with all errors in it."""
     try:
         data = yaml.safe_load(path.read_text(encoding="utf-8"))
     except (OSError, UnicodeDecodeError, yaml.YAMLError) as exc:

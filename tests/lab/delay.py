@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Put every SSH connection of this machine to a network behind a round trip, until it is ended. As root.
+"""Add latency to all SSH connections from this machine to a network, until terminated. Run as root.
 
-Usage: delay.py NETWORK MILLISECONDS. For a kernel without netem: connections are led through this process, which holds
-back what it hears, in both directions. A connection that is opened waits for one round trip as well.
+Usage: delay.py NETWORK MILLISECONDS. This works without netem: connections are redirected through this process, which
+delays the data in both directions. Opening a connection also takes one round trip.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ import struct
 import subprocess
 import sys
 
-# Marks the connections of this process, which are not to be led through it again.
+# Marks this process's own connections, so that they are not redirected again.
 MARK = 0x6B386E
 TABLE = "k8n_delay"
 SO_ORIGINAL_DST = 80
@@ -45,7 +45,7 @@ async def _serve(network: ipaddress.IPv4Network, one_way: float) -> None:
             writer.close()
             return
         far_reader, far_writer = await asyncio.open_connection(sock=far)
-        # Python 3.11 prints a traceback for each connection that is cut off at the end.
+        # Otherwise Python 3.11 prints a traceback for each connection that is cancelled at exit.
         with contextlib.suppress(asyncio.CancelledError):
             await asyncio.gather(
                 _hold_back(reader, far_writer, one_way), _hold_back(far_reader, writer, one_way)
@@ -53,7 +53,7 @@ async def _serve(network: ipaddress.IPv4Network, one_way: float) -> None:
 
     server = await asyncio.start_server(connected, "127.0.0.1", 0)
     port = server.sockets[0].getsockname()[1]
-    # The first two: what another one, which was killed, left behind leads nowhere.
+    # The first two lines remove a stale table that a killed instance may have left.
     _nft(
         f"table ip {TABLE}\ndelete table ip {TABLE}\n"
         f"table ip {TABLE} {{ chain output {{ type nat hook output priority -100; "
@@ -75,7 +75,7 @@ def _nft(rules: str) -> None:
 
 
 def _wanted(writer: asyncio.StreamWriter) -> tuple[str, int]:
-    """Where a connection was meant to go before it was led here."""
+    """Return the original destination of a redirected connection."""
     packed = writer.get_extra_info("socket").getsockopt(socket.SOL_IP, SO_ORIGINAL_DST, 16)
     port, address = struct.unpack("!2xH4s8x", packed)
     return socket.inet_ntoa(address), port
@@ -84,7 +84,7 @@ def _wanted(writer: asyncio.StreamWriter) -> tuple[str, int]:
 async def _hold_back(
     reader: asyncio.StreamReader, writer: asyncio.StreamWriter, one_way: float
 ) -> None:
-    """Write what is read, each part later by one_way seconds, and close where the other side did."""
+    """Forward data with a delay of `one_way` seconds, and close the writer when the reader ends."""
     loop = asyncio.get_running_loop()
     held: asyncio.Queue[tuple[float, bytes]] = asyncio.Queue()
 

@@ -1,15 +1,15 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# fleet-init.sh NAME LOWER FOLDER: becomes a host's sshd, inside namespaces that are new and its own.
-# LOWER are the read-only layers of its root filesystem; FOLDER holds what it writes (upper), and a place for root.
+# Usage: fleet-init.sh NAME LOWER FOLDER. Sets up a host in its new namespaces, then runs its sshd.
+# LOWER lists the read-only layers of the root filesystem. FOLDER holds the writable layer and the mount point.
 set -eu
 name=$1 lower=$2 folder=$3
 root=$folder/root
 mount --make-rprivate /
 mount -t overlay overlay -o "lowerdir=$lower,upperdir=$folder/upper,workdir=$folder/work" "$root"
 mount -t proc proc "$root/proc"
-# Without this line and setpriv below, a host's root could change the machine's kernel settings and clock.
+# Without this read-only mount and setpriv below, a host's root could change the machine's sysctls and clock.
 mount --bind "$root/proc/sys" "$root/proc/sys"
 mount -o remount,bind,ro,nosuid,nodev,noexec "$root/proc/sys"
 mount -t sysfs -o ro sysfs "$root/sys"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Hundreds of SSH hosts on one machine, for measurements. As root; see tests/lab/README.md."""
+"""Hundreds of SSH hosts on one machine, for benchmarks. Run as root; see tests/lab/README.md."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from _spec import LabError
 
 
 def main() -> int:
-    """Parse the command line and do it; 2 and a sentence on a mistake."""
+    """Run a subcommand. Return 2 on an error."""
     parser = argparse.ArgumentParser(description=__doc__)
     commands = parser.add_subparsers(dest="command", required=True)
     start = commands.add_parser("up", help="start COUNT new hosts")

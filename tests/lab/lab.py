@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real SSH hosts on one machine, for the demo and the tests. As root; see tests/lab/README.md."""
+"""Real SSH hosts on one machine, for the demo and the tests. Run as root; see tests/lab/README.md."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ import _spec
 
 
 def main() -> int:
-    """Parse the command line and do it; 2 and a sentence on a mistake."""
+    """Run a subcommand. Return 2 on an error."""
     parser = argparse.ArgumentParser(
         description=__doc__, epilog=f"Faults a host can have: {', '.join(_spec.FAULTS)}."
     )

@@ -6,7 +6,7 @@ set -eu
 name=$1 address=$2 gateway=$3 address6=$4 gateway6=$5 key=$6
 
 echo "$name" > /etc/hostname
-# Without the host's own name, which prepare adds.
+# Omit the host's own name, which prepare must add.
 echo '127.0.0.1 localhost' > /etc/hosts
 : > /etc/resolv.conf
 : > /etc/apt/sources.list

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A Debian VM for tests that need a real kernel. As root; see tests/lab/README.md."""
+"""A Debian VM for tests that need a real kernel. Run as root; see tests/lab/README.md."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A program holds the lock of the package manager.
+# A process holds the package manager's lock.
 set -eu
 cat > /usr/local/sbin/hold-lock <<'PY'
 import fcntl, time

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A Docker is installed and runs.
+# Docker is installed and running.
 set -eu
 mkdir -p /var/lib/docker/overlay2 /etc/docker
 cp /bin/sleep /usr/bin/dockerd

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A firewall lets SSH in and drops everything else.
+# A firewall allows SSH and drops everything else.
 set -eu
 nft -f - <<'NFT'
 table inet filter {

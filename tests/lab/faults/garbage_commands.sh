@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Programs print what is not text and commands for a terminal.
+# System commands print binary data and terminal escape sequences.
 set -eu
 for program in nft iptables-save sshd; do
   # Some are links to what has other names as well.

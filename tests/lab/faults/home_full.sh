@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# There is no room in the home directories.
+# The file system of the home directories is full.
 set -eu
 cp -a /home/server /run/kept
 mount -t tmpfs -o size=64k,mode=755 tmpfs /home

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What a host says of itself is markup and commands for a terminal.
+# The files that describe the host contain HTML markup and terminal escape sequences.
 set -eu
 python3 - <<'PY'
 import socket

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A clone: the name of another host.
+# A cloned host has the same hostname as another.
 set -eu
 echo clone > /etc/hostname
 hostname clone

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A k3s is installed and runs.
+# k3s is installed and running.
 set -eu
 mkdir -p /etc/rancher/k3s /var/lib/rancher/k3s/server
 printf '#!/bin/sh\nexec sleep infinity\n' > /usr/local/bin/k3s

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A program that is none of Kubernetes has the port of the kubelet.
+# An unrelated process listens on the kubelet's port.
 set -eu
 systemd-run -q --unit=fault python3 -m http.server 10250
 until ss -Hltn "sport = :10250" | grep -q .; do sleep 0.1; done

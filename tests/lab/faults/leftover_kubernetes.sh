@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What an earlier cluster left: configuration of the kubelet, data of etcd; none of it runs.
+# An earlier cluster left kubelet configuration and etcd data, but none of it is running.
 set -eu
 mkdir -p /etc/kubernetes/manifests /etc/kubernetes/pki /var/lib/kubelet /var/lib/etcd/member/wal /etc/cni/net.d
 echo 'apiVersion: v1' > /etc/kubernetes/kubelet.conf

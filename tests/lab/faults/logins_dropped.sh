@@ -1,9 +1,9 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# sshd lets one connection at a time log in (MaxStartups), and there is one: it drops all others.
+# sshd allows one unauthenticated connection (MaxStartups). One is held open, so it drops all others.
 set -eu
-# Of several the last one counts, which is the image's.
+# Remove the image's own MaxStartups, because the last value wins.
 sed -i '/^MaxStartups/d' /etc/ssh/sshd_config.d/10-lab.conf
 printf 'MaxStartups 1:100:1\nLoginGraceTime 0\n' > /etc/ssh/sshd_config.d/05-fault.conf
 systemctl restart ssh.service

@@ -4,5 +4,5 @@
 # The name server never answers.
 set -eu
 . /etc/lab
-# The lab drops what arrives at the gateway for port 53.
+# The lab's gateway drops packets to port 53.
 echo "nameserver $LAB_GATEWAY" > /etc/resolv.conf

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The name server takes half a second for an answer.
+# The name server takes half a second to answer.
 set -eu
 cat > /usr/local/sbin/slow-names <<'PY'
 import socket, time

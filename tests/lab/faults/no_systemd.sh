@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Another program than systemd has started the host.
+# The host's init system is not systemd.
 set -eu
 echo runit > /run/comm
 mount --bind /run/comm /proc/1/comm

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A second network card is in the same network.
+# A second network interface is in the same subnet.
 # finds:
 # - id: network_on_two_interfaces
 #   severity: warn

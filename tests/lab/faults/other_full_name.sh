@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The line of the host's name in its hosts file begins with the name of another host.
+# The host's line in /etc/hosts starts with the name of another host.
 set -eu
 name=$(cat /etc/hostname)
 # Rewritten in place: the file may be a mount.

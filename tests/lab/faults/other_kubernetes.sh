@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The control plane here is of another Kubernetes than Kubespray's.
+# The control plane runs a different Kubernetes version than Kubespray installs.
 set -eu
 mkdir -p /etc/kubernetes/manifests
 cat > /etc/kubernetes/manifests/kube-apiserver.yaml << END

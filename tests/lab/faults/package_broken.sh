@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The configuration of a package failed.
+# A package is only half installed, because its configuration failed.
 set -eu
 mkdir -p /run/broken/DEBIAN
 printf 'Package: broken\nVersion: 1\nArchitecture: all\nMaintainer: Nobody <nobody@localhost>\nDescription: broken\n' \

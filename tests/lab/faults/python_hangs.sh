@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Python never ends.
+# Python hangs forever.
 set -eu
 path=$(readlink -f /usr/bin/python3)
 mv "$path" "$path.true"

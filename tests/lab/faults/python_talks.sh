@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Python prints five megabytes that are not text before it does what it is told.
+# Python prints five megabytes of binary data before it runs a script.
 set -eu
 path=$(readlink -f /usr/bin/python3)
 mv "$path" "$path.true"

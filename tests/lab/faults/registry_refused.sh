@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A firewall refuses the way to the registry of images.
+# A firewall rejects connections to the image registry.
 set -eu
 nft 'add table inet fault'
 nft 'add chain inet fault output { type filter hook output priority 0; }'

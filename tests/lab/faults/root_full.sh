@@ -1,9 +1,9 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# There is no room in the root file system, in which /tmp and the home directories are.
+# The root file system, which holds /tmp and the home directories, is full.
 set -eu
-# A container's root is the disk of the machine: those who log in get another one, with a small file system over it.
+# A container's root is on the machine's disk, so give SSH sessions another root: an overlay with a small tmpfs.
 cat > /usr/local/sbin/full-root <<'SH'
 #!/bin/sh
 set -eu

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# An address of the network that services will have is on an interface.
+# An interface has an address in the service network.
 set -eu
 ip address add 10.233.1.7/24 dev lo

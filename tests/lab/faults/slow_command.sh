@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# sshd runs a program of its own around each command (ForceCommand), which takes eight seconds.
+# sshd wraps each command in a script (ForceCommand) that takes eight seconds.
 set -eu
 printf '#!/bin/sh\nsleep 8\nexec sh -c "$SSH_ORIGINAL_COMMAND"\n' > /usr/local/sbin/forced
 chmod 755 /usr/local/sbin/forced

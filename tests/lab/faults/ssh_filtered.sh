@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A firewall drops what comes to port 22.
+# A firewall drops packets to port 22.
 set -eu
 nft 'add table inet fault'
 nft 'add chain inet fault input { type filter hook input priority 0; }'

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The host carries another name than the inventory, which its hosts file knows.
+# The hostname differs from the inventory name, but is listed in /etc/hosts.
 set -eu
 echo old-server > /etc/hostname
 hostname old-server

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Answers every name query (no such name), and every HTTP request with an empty file: ports 53, 8080 and 5000.
+# A mock mirror: answers every DNS query on port 53 with NXDOMAIN, and HTTP on 8080 and 5000 with an empty file.
 set -eu
 cat > /usr/local/sbin/mirror <<'PY'
 import http.server, socket, threading
@@ -22,7 +22,7 @@ names = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 names.bind(("", 53))
 while True:
     query, sender = names.recvfrom(4096)
-    # The query's id and question; a response, recursion available, no such name.
+    # Echo the query's ID and question, with the flags for a response, recursion available and NXDOMAIN.
     names.sendto(query[:2] + b"\x81\x83" + query[4:6] + b"\0\0\0\0\0\0" + query[12:], sender)
 PY
 systemd-run -q --unit=mirror python3 /usr/local/sbin/mirror
