@@ -1,13 +1,13 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# For ansible-builder, from a checkout: docs/automation.md.
+# The definition for ansible-builder, to be built from a checkout. See docs/automation.md.
 version: 3
 images:
   base_image:
     name: docker.io/library/debian:trixie
 dependencies:
-  # What the requirements.txt of that Kubespray says; its other packages are read from there.
+  # The version from Kubespray's requirements.txt. ansible-builder reads the other packages from that file.
   ansible_core:
     package_pip: ansible==11.13.0
   ansible_runner:
@@ -19,12 +19,12 @@ dependencies:
       - name: https://github.com/kubernetes-sigs/kubespray.git
         type: git
         version: v2.31.0
-  # As in Kubespray's own image: for downloads that are copied to the hosts, and for logins with a password.
+  # As in Kubespray's own image: rsync copies downloads to the hosts, and sshpass allows SSH passwords.
   system:
     - rsync
     - sshpass
 build_arg_defaults:
-  # The package ansible has the collections that Kubespray depends on.
+  # The `ansible` package already contains the collections that Kubespray depends on.
   ANSIBLE_GALAXY_CLI_COLLECTION_OPTS: --no-deps
 additional_build_files:
   - {src: ../../galaxy.yml, dest: k8n-cluster}
@@ -36,7 +36,7 @@ additional_build_files:
 additional_build_steps:
   prepend_base:
     - RUN apt-get update -q && apt-get install -qy --no-install-recommends git python3-pip python3-venv
-  # Without it Ansible cannot install Kubespray from git.
+  # ansible-galaxy needs distlib to install Kubespray from git.
   prepend_galaxy:
     - RUN $PYCMD -m pip install --no-cache-dir distlib==0.4.4
 options:

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long the audit of Kubespray's own checks takes, as a ratio to gathering the same hosts' facts.
+"""Time the audit of Kubespray's checks, as a ratio to gathering facts from the same hosts.
 
-The hosts are addresses of one real lab host: real connections, facts and commands, one after the other on one machine.
-Usage: audit.py [HOSTS]
+The hosts are addresses of one lab host, so connections, facts and commands are real but share one machine. Usage:
+audit.py [HOSTS]
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ TARGET = 3.0
 
 
 def main(hosts: int) -> None:
-    """Time both in turn and print the ratio."""
+    """Time fact gathering and the audit, and print the ratio."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         spec = folder / "lab.yml"
@@ -46,7 +46,7 @@ def main(hosts: int) -> None:
 
 
 def prepare(state: Path, folder: Path, hosts: int) -> None:
-    """An inventory of that many addresses of the one host, and the two playbooks."""
+    """Add the addresses to the lab host, and write the inventory and the two playbooks."""
     addresses = " ".join(f"10.94.1.{last}" for last in range(3, hosts + 2))
     command = (
         f"for a in {addresses}; do sudo ip addr add $a/24 dev eth0; done; "
@@ -69,7 +69,7 @@ def prepare(state: Path, folder: Path, hosts: int) -> None:
 
 
 def timed(folder: Path, playbook: str) -> float:
-    """Seconds that a playbook takes on all hosts, with the connection warm."""
+    """Return the seconds that a playbook takes, with the SSH connection already open."""
     command = [
         "ansible-playbook",
         "-i",

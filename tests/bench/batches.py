@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a preflight of the fleet costs and finds in batches on two other hosts, against a single run.
+"""Compare the cost and findings of a fleet preflight in batches on two runners with those of a single run.
 
-As root; see tests/bench/README.md.
+Run as root; see tests/bench/README.md.
 """
 
 from __future__ import annotations
@@ -26,11 +26,11 @@ from typing import Any, NamedTuple
 from preflight import FLEET, FORKS, OWN_BUDGET, STATE, Cost, addresses, run, write_inventory
 
 RUNNERS = 2
-# The control plane and etcd, which are a batch of their own.
+# The control plane and etcd hosts, which form a separate batch.
 HEADS = ["10.116.1.11", "10.116.1.12", "10.116.1.13"]
 PACKAGES = ("ansible-core", "ansible-runner", "jmespath", "netaddr")
 THERE = "/opt/runner"
-# On a runner, in place of ansible-playbook: notes of each batch its hosts, seconds of CPU and the largest process.
+# Replaces ansible-playbook on a runner, and logs each batch's host count, CPU seconds and peak memory.
 PLAYBOOK = f"""#!/usr/bin/python3
 import os, subprocess, sys
 limit = sys.argv[sys.argv.index("--limit") + 1][1:]
@@ -39,7 +39,7 @@ with open("{THERE}/costs", "a") as file:
     print(len(open(limit).readlines()), used.ru_utime + used.ru_stime, used.ru_maxrss / 1024, file=file)
 sys.exit(os.waitstatus_to_exitcode(status))
 """
-# By the host's place in the list. Those with one name are in different batches.
+# Fault scripts by host index. The hosts with the duplicate hostname end up in different batches.
 FAULTS = {
     1: "hostname twin",
     4: "hostname twin",
@@ -52,7 +52,7 @@ FOUND = {"hostname_duplicate", "cluster_member_moved", "python_missing", "sudo_p
 
 
 class Batch(NamedTuple):
-    """What one batch took on its runner: seconds of CPU, and MiB of the largest process."""
+    """The cost of one batch on its runner: CPU seconds, and the MiB of the largest process."""
 
     hosts: float
     cpu: float
@@ -60,7 +60,7 @@ class Batch(NamedTuple):
 
 
 def on(address: str, *command: str) -> list[str]:
-    """What runs a command on a host of the fleet, from where they can be reached."""
+    """Return the ssh command that runs `command` on a fleet host. It must run in the fleet's namespace."""
     name = f"node-{address.replace('.', '-')}"
     return ["ssh", "-F", str(STATE / "ssh_config"), name, shlex.join(command)]
 
@@ -71,7 +71,7 @@ def as_root(address: str, script: str, given: bytes = b"") -> str:
 
 
 def install(runners: Sequence[str], folder: Path) -> None:
-    """Give these hosts what docs/automation.md asks of a runner."""
+    """Install on these hosts what docs/automation.md requires of a runner."""
     python = as_root(runners[0], "python3 -V").split()[1]
     subprocess.run(
         [sys.executable, "-m", "pip", "install", "-q", "--target", str(folder), "--python-version", python,
@@ -87,7 +87,7 @@ def install(runners: Sequence[str], folder: Path) -> None:
 
 
 def findings(folder: Path) -> list[Any]:
-    """What the last run has found, and how each check has ended on each host."""
+    """Return the last run's findings and the status of each check on each host, and delete the report."""
     path = folder / "reports/preflight.json"
     report = json.loads(path.read_text())
     path.unlink()
@@ -104,18 +104,18 @@ def row(name: str, cost: Cost, batches: Sequence[Batch], same: str) -> None:
 
 
 def measure(folder: Path, size: int, counts: Sequence[int]) -> bool:
-    """Print the table; whether all runs have found the same."""
+    """Print the table. Return True if all runs had the same findings."""
     hosts, runners = addresses()[:size], addresses()[size:]
-    # The same forks everywhere: one check is about them.
+    # Use the same forks in all runs, because one check evaluates that setting.
     write_inventory(folder, hosts, FORKS // RUNNERS, f"control_plane: {HEADS}\netcd: {HEADS}\n")
     (folder / ".k8n").mkdir()
     (folder / ".k8n/init.json").write_text("{}")
-    # The runners have none of this machine's files.
+    # Avoid local paths, which do not exist on the runners.
     login = {
         "ansible_user": "server",
         "ansible_control_path_dir": "~/.ansible/cp",
         "ansible_ssh_common_args": "-o UserKnownHostsFile=known_hosts",
-        # Each run opens its connections itself, wherever it is.
+        # A short ControlPersist, so that every run opens its own connections.
         "ansible_ssh_args": "-o ControlMaster=auto -o ControlPersist=10",
     }
     (folder / "group_vars/all.yml").write_text(json.dumps(login))
@@ -161,7 +161,7 @@ def measure(folder: Path, size: int, counts: Sequence[int]) -> bool:
 
 
 def main(size: int, counts: Sequence[int]) -> int:
-    """Measure a fleet; 1 where the batches have found something else than one run."""
+    """Measure a fleet. Return 1 if the batches' findings differ from those of a single run."""
     subprocess.run([*FLEET, "up", str(size + RUNNERS)], check=True)
     try:
         with tempfile.TemporaryDirectory() as site, tempfile.TemporaryDirectory() as folder:

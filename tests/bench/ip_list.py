@@ -1,7 +1,7 @@
 # Copyright (c) 2026 k8n contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How fast ansible-inventory --graph is with k8n.cluster.ip_list, against static inventories."""
+"""Time `ansible-inventory --graph` with k8n.cluster.ip_list, compared with static inventories."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ GROWTH = 12.0
 
 
 class Target(NamedTuple):
-    """A ratio of two measured times and what it may be at most."""
+    """An upper limit on the ratio of two measured times, `part` / `whole`."""
 
     what: str
     part: str
@@ -95,7 +95,7 @@ def write_source(path: Path, lines: list[str]) -> None:
 
 
 def write_inventories(folder: Path) -> dict[str, Path]:
-    """The measured inventories: what they are called, and their files."""
+    """Write the inventories to measure, and return their paths by label."""
     found: dict[str, Path] = {}
     for count, label in ((SMALL, "10k"), (LARGE, "100k")):
         listed = addresses(count)
@@ -118,7 +118,7 @@ def command(path: Path) -> list[str]:
 
 
 def check_same(inventories: dict[str, Path], environment: dict[str, str]) -> None:
-    """A fast answer counts only if it is the right one: all of 10,000 show the same graph."""
+    """Exit unless the ip_list inventories of 10,000 hosts give the same graph as the static YAML."""
     graphs = {
         label: subprocess.run(
             command(path), env=environment, stdout=subprocess.PIPE, check=True
@@ -134,7 +134,7 @@ def check_same(inventories: dict[str, Path], environment: dict[str, str]) -> Non
 def measure(
     inventories: dict[str, Path], environment: dict[str, str], runs: int, folder: Path
 ) -> dict[str, float]:
-    """Median seconds of each inventory."""
+    """Return the median seconds for each inventory."""
     report = folder / "report.json"
     named = [
         part
@@ -148,7 +148,7 @@ def measure(
 
 
 def print_table(seconds: dict[str, float]) -> bool:
-    """Print times and ratios; whether every target is met."""
+    """Print the times and ratios. Return True if every target is met."""
     print(f"\n{'inventory':<16}{'seconds':>9}{'of YAML':>9}")
     for label, value in seconds.items():
         print(f"{label:<16}{value:>9.2f}{value / seconds['yaml 10k']:>9.2f}")

@@ -46,7 +46,7 @@ def address(host):
 
 
 def simulate(directory, count):
-    """The recorded cluster, with copies of one of its nodes as workers."""
+    """Write an inventory and mock probe results: the recorded cluster, plus copies of one node as workers."""
     recorded = json.loads(RECORDED.read_text())
     groups, probes = recorded["groups"], recorded["whole"]
     nodes = probes[groups["kube_control_plane"][0]]["kubernetes"]["nodes"]

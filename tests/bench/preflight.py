@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long the playbook `k8n.cluster.preflight` takes, as a ratio to `ansible all -m ping` on the same hosts.
+"""Time `k8n.cluster.preflight`, as a ratio to `ansible all -m ping` on the same hosts.
 
-Same inventory, settings and forks, connections warm, in turn. The test of etcd's disks and the downloads have a budget
-of their own and are switched off. As root; see tests/bench/README.md.
+Both run alternately with the same inventory, settings and forks, over open connections. The etcd disk and download
+checks have their own time budget and are turned off. Run as root; see tests/bench/README.md.
 """
 
 from __future__ import annotations
@@ -28,9 +28,9 @@ FLEET = [sys.executable, str(ROOT / "tests" / "lab" / "fleet.py")]
 STATE = ROOT / ".lab" / "fleet"
 SIZES = (8, 32, 100, 300)
 SETTINGS = runpy.run_path(str(ROOT / "plugins" / "plugin_utils" / "_ansible" / "settings.py"))
-# What init writes for a big cluster.
+# The forks that init sets for a large cluster.
 FORKS = SETTINGS["FORKS_PER_CORE"] * (os.cpu_count() or 1)
-# As the ansible.cfg that init writes, but for what depends on the machine.
+# The ansible.cfg that init writes, without the machine-specific settings.
 CONFIG = """\
 [defaults]
 inventory = nodes.k8n.yml
@@ -48,7 +48,7 @@ OWN_BUDGET = "{etcd_disk_slow: 'off', download_unreachable: 'off', registry_unre
 
 
 class Cost(NamedTuple):
-    """What a command took: seconds on the wall, and of CPU for Ansible alone; MiB of its largest process."""
+    """The cost of a command: wall seconds, Ansible's CPU seconds, and the MiB of its largest process."""
 
     wall: float
     cpu: float
@@ -56,7 +56,7 @@ class Cost(NamedTuple):
 
 
 class Measured(NamedTuple):
-    """What is measured: its name, its command, and the most it may take as a ratio to the first one's wall time."""
+    """A command to measure. `target` is the highest allowed ratio of its wall time to the baseline's."""
 
     name: str
     command: Sequence[str]
@@ -64,7 +64,7 @@ class Measured(NamedTuple):
 
 
 def measured(against: Path | None = None) -> list[Measured]:
-    """What is compared; the first is the baseline."""
+    """Return the commands to compare, with the baseline first."""
     playbook = ["ansible-playbook", "k8n.cluster.preflight", "-e", f"{{k8n_checks: {OWN_BUDGET}}}"]
     if against:
         return [
@@ -94,7 +94,7 @@ def with_checkout(collections: Path) -> list[str]:
 
 
 def main(sizes: Sequence[int], rounds: int, forks: int, commands: Sequence[Measured]) -> int:
-    """Measure each size of a fleet and print one table; 1 if a target is missed."""
+    """Measure a fleet of each size and print one table. Return 1 if a target is missed."""
     missed = False
     print(f"{os.cpu_count()} cores, {forks} forks at most, medians of {rounds}", flush=True)
     print(f"{'hosts':>5}  {'':<22}  {'wall s':>7}  {'ratio':>5}  {'wanted':>6}  {'CPU s':>6}")
@@ -118,14 +118,14 @@ def main(sizes: Sequence[int], rounds: int, forks: int, commands: Sequence[Measu
 
 
 def addresses() -> list[str]:
-    """Those of the fleet that is up."""
+    """Return the addresses of the running fleet."""
     hosts = (STATE / "hosts").iterdir()
     found = [path.name.removeprefix("node-").replace("-", ".") for path in hosts]
     return sorted(found, key=ipaddress.IPv4Address)
 
 
 def write_inventory(folder: Path, hosts: Sequence[str], forks: int, more: str = "") -> None:
-    """Settings and inventory for these addresses; more are lines with options of ip_list."""
+    """Write ansible.cfg and the inventory for these addresses. `more` holds extra lines of ip_list options."""
     (folder / "ansible.cfg").write_text(CONFIG.format(forks=min(len(hosts), forks), folder=folder))
     (folder / "nodes.k8n.yml").write_text(
         f"plugin: k8n.cluster.ip_list\nnodes: [{', '.join(hosts)}]\n{more}"
@@ -134,7 +134,7 @@ def write_inventory(folder: Path, hosts: Sequence[str], forks: int, more: str = 
 
 
 def measure(rounds: int, forks: int, commands: Sequence[Measured]) -> dict[str, Cost]:
-    """The median cost of each command on a fleet that is up; every round runs all of them."""
+    """Return the median cost of each command on the running fleet. Every round runs all commands."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         write_inventory(folder, addresses(), forks)
@@ -151,7 +151,7 @@ def measure(rounds: int, forks: int, commands: Sequence[Measured]) -> dict[str, 
 
 
 def run(command: Sequence[str], folder: Path) -> Cost:
-    """Run one command where the fleet is; ends the program where it did not reach all hosts."""
+    """Run a command in the fleet's namespace, and exit if it did not reach all hosts."""
     environment = {
         **os.environ,
         "ANSIBLE_CONFIG": str(folder / "ansible.cfg"),
@@ -166,7 +166,7 @@ def run(command: Sequence[str], folder: Path) -> Cost:
         wall = time.monotonic() - began
         log.seek(0)
         said = log.read().decode(errors="replace")
-    # A host that blocks ends preflight with 2: what is measured is whether each was looked at.
+    # Exit status 2 only means blocking findings, which do not invalidate the measurement.
     if os.waitstatus_to_exitcode(status) not in (0, 2) or "UNREACHABLE!" in said:
         sys.exit(f"{' '.join(command)} did not do its work:\n{said[-3000:]}")
     return Cost(wall, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024)

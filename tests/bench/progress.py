@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the callback k8n.cluster.progress costs against Ansible's default one, on 100 hosts and 50 tasks.
+"""Measure the overhead of the k8n.cluster.progress callback over Ansible's default, for 100 hosts and 50 tasks.
 
-Both run in turn, with their output on a terminal and in a file. Usage: progress.py [REPETITIONS]
+Both run alternately, with output to a terminal and to a file. Usage: progress.py [REPETITIONS]
 """
 
 from __future__ import annotations
@@ -32,14 +32,14 @@ MEASURED = "K8N_BENCH_MEASURED"
 
 @dataclass(frozen=True)
 class Cost:
-    """Seconds of one run: all of it, and the CPU's within callbacks and the live line's thread."""
+    """The seconds of one run: wall time, and CPU time in callbacks and in the status line's thread."""
 
     wall: float
     callbacks: float
 
 
 def main(repetitions: int) -> None:
-    """Measure, print the table, and end with 1 if the callback costs too much."""
+    """Measure and print the table. Exit with 1 if the overhead exceeds the target."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         prepare(folder)
@@ -56,7 +56,7 @@ def main(repetitions: int) -> None:
 
 
 def prepare(folder: Path) -> None:
-    """An inventory that needs no network, and tasks that run on the control node."""
+    """Write an inventory that needs no network, and tasks that run on the control node."""
     (folder / "hosts").write_text(f"h[1:{HOSTS}] ansible_connection=local\n")
     tasks = "".join(
         f"    - name: Task {number}\n      ansible.builtin.assert: {{that: true, quiet: true}}\n"
@@ -67,7 +67,7 @@ def prepare(folder: Path) -> None:
 
 
 def one(folder: Path, callback: str, output: str) -> Cost:
-    """One run; its measurements come back in a file."""
+    """Run the playbook once in a subprocess, which writes its measurements to a file."""
     measured = folder / "measured.json"
     environment = {
         **os.environ,
@@ -86,7 +86,7 @@ def one(folder: Path, callback: str, output: str) -> Cost:
 
 @contextmanager
 def opened(output: str, folder: Path) -> Iterator[int]:
-    """What the run's output goes to: a file, or a terminal that something reads."""
+    """Yield the file descriptor for the run's output: a file, or a pseudo-terminal that is being drained."""
     if output == "file":
         with (folder / "out").open("wb") as stream:
             yield stream.fileno()
@@ -106,11 +106,11 @@ def drain(terminal: int) -> None:
         while os.read(terminal, 65536):
             pass
     except OSError:
-        pass  # how Linux tells that
+        pass  # Linux raises EIO when the other end is closed.
 
 
 def report(output: str, costs: dict[str, list[Cost]]) -> bool:
-    """Print one output's lines; whether the target is missed."""
+    """Print the results for one kind of output. Return True if the target is missed."""
     default, progress = (costs[callback] for callback in CALLBACKS)
     more = statistics.median(
         b.callbacks - a.callbacks for a, b in zip(default, progress, strict=True)
@@ -130,7 +130,7 @@ def report(output: str, costs: dict[str, list[Cost]]) -> bool:
 
 
 def measured_playbook(path: str) -> None:
-    """ansible-playbook, which writes what its callbacks cost into a file."""
+    """Run ansible-playbook in this process, and write the CPU time of its callbacks to `path`."""
     from ansible.cli.playbook import main as ansible_playbook
     from ansible.executor.task_queue_manager import TaskQueueManager
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Nothing outside: what the code under test must not do on this machine while it is given strange inputs."""
+"""A sandbox for fuzzing that keeps the code under test from having side effects on this machine."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 _WRITES = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC | os.O_APPEND
-# What changes something, by the place of the path among its arguments.
+# Audit events that modify the file system, each with the index of its path argument.
 _CHANGES = {
     "os.mkdir": 0, "os.rename": 1, "os.remove": 0, "os.rmdir": 0, "os.symlink": 1, "os.link": 1, "os.chmod": 0,
     "os.chown": 0, "os.truncate": 0, "shutil.rmtree": 0,
@@ -23,7 +23,7 @@ _NEVER = frozenset({"subprocess.Popen", "os.system", "os.exec", "os.posix_spawn"
 
 
 class OutsideTheFenceError(BaseException):
-    """Not an Exception, so that no code takes it for a fault of its input."""
+    """Not an Exception, so that the code under test cannot catch it as an input error."""
 
 
 class _Fence:
@@ -45,7 +45,7 @@ class _Fence:
             raise OutsideTheFenceError(f"{event} {path!r:.300}")
 
     def _is_inside(self, path: str) -> bool:
-        # The folder itself, too: making it where it is there already changes nothing.
+        # Allow the directory itself too, since mkdir on an existing directory changes nothing.
         return f"{os.path.realpath(path)}{os.sep}".startswith(f"{self.inside}{os.sep}")
 
 
@@ -54,7 +54,7 @@ _FENCE = _Fence()
 
 @contextlib.contextmanager
 def only_in(folder: Path) -> Iterator[None]:
-    """Let nothing be written but there, no program be started and nobody be connected to."""
+    """Forbid subprocesses, network connections and writes outside `folder` during the block."""
     _FENCE.inside = folder.resolve()
     try:
         yield

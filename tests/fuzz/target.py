@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is fuzzed, and what may be raised for it."""
+"""The definition of a fuzz target, and assertions on its output."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of
 from hypothesis import strategies as st
 
-# Control characters but for tab and line break, and what turns the direction of a text.
+# Control characters other than tab and newline, and bidi controls.
 _HARM = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u200e\u200f\u202a-\u202e\u2066-\u2069]")
 
 
 @dataclass(frozen=True)
 class Target:
-    """Something that is handed an input; weight is its share of all inputs."""
+    """A function to fuzz, with its inputs and allowed exceptions. `weight` is its share of all inputs."""
 
     name: str
     inputs: st.SearchStrategy[Any]
@@ -30,15 +30,15 @@ class Target:
 
 
 def shown(text: object, longest: int = 100_000) -> None:
-    """What is going to be shown to a person: a text that does nothing to a terminal."""
+    """Assert that `text` is safe to print on a terminal and not too long."""
     assert isinstance(text, str), text
-    # One that this Python's Unicode does not know yet does nothing either.
+    # Characters that this Python's Unicode tables do not know yet are harmless, so isprintable() is not used.
     assert not _HARM.search(text), ascii(text)
     assert len(text) <= longest, len(text)
 
 
 def all_shown(judged: Any) -> None:
-    """The same for what a check has said."""
+    """Assert that all messages, fixes and reasons in a check result are safe to print."""
     for problem in judged.problems:
         assert set(problem) - {"commands"} == {"id", "severity", "message", "fix"}
         shown(problem["message"])

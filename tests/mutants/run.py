@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Break the collection in a copy, one mutant of mutants.yml after the other, and see whether its tests notice.
+"""Apply each mutant of mutants.yml to a copy of the collection, and check that its tests fail.
 
-Usage: run.py [NUMBER ...], where a NUMBER is a mutant's place in the list, as this prints it. Ends with 1 where more
-than one in twenty lives, and with 2 where the list does not fit the collection: a text that is not there once, tests
-that fail without a mutant, or one that no test can even be collected with.
+Usage: run.py [NUMBER ...], where NUMBER is a mutant's position in the list, as printed. The exit status is 1 if more
+than 5% of the mutants survive. It is 2 if the list is out of date: `find` does not occur exactly once, the tests fail
+without a mutant, or a mutant breaks test collection.
 """
 
 from __future__ import annotations
@@ -24,12 +24,12 @@ import yaml
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 MOST_ALIVE_PERCENT = 5
-# How pytest ends.
+# pytest's exit statuses.
 _PASSED, _FAILED = 0, 1
 
 
 def main(wanted: Sequence[int]) -> int:
-    """Run the mutants with these numbers, all where there are none; returns the exit status."""
+    """Run the mutants with these numbers, or all if none are given. Return the exit status."""
     every = dict(enumerate(yaml.safe_load((ROOT / "tests/mutants/mutants.yml").read_text()), 1))
     mutants = {number: every[number] for number in wanted or every}
     wrong = [text for number, each in mutants.items() if (text := misplaced(number, each))]
@@ -56,7 +56,7 @@ def main(wanted: Sequence[int]) -> int:
 
 
 def misplaced(number: int, mutant: dict[str, Any]) -> str:
-    """What is wrong with the place of a mutant, "" where nothing is."""
+    """Return an error if the mutant's `find` text or tests do not match the repository, otherwise ""."""
     path = ROOT / mutant["file"]
     count = path.read_text(encoding="utf-8").count(mutant["find"]) if path.is_file() else 0
     lost = [test for test in mutant["tests"] if not (ROOT / "tests/unit" / test).exists()]
@@ -68,7 +68,7 @@ def misplaced(number: int, mutant: dict[str, Any]) -> str:
 
 
 def copy(folder: Path) -> Path:
-    """A copy of what git knows of, and of what is new, as a collection below folder."""
+    """Copy the tracked and new files into `folder` as a collection, and return its path."""
     tree = folder / "ansible_collections/k8n/cluster"
     listed = subprocess.run(
         ["git", "ls-files", "--cached", "--others", "--exclude-standard", "-z"],
@@ -82,7 +82,7 @@ def copy(folder: Path) -> Path:
 
 
 def noticed(tree: Path, mutant: dict[str, Any]) -> int:
-    """How the tests end with the mutant in place of what it replaces."""
+    """Apply the mutant, run its tests, and return pytest's exit status."""
     path = tree / mutant["file"]
     text = path.read_text(encoding="utf-8")
     path.write_text(text.replace(mutant["find"], mutant["put"]), encoding="utf-8")
@@ -93,7 +93,7 @@ def noticed(tree: Path, mutant: dict[str, Any]) -> int:
 
 
 def pytest(tree: Path, tests: Sequence[str], *options: str, output: int | None = None) -> int:
-    """Run tests of the tree; no compiled file of another mutant is left that could be taken for this one's."""
+    """Run tests in the copy without writing bytecode, which could otherwise carry over to the next mutant."""
     return subprocess.run(
         [
             sys.executable, "-B", "-m", "pytest", "-q", "-p", "no:cacheprovider", *options,

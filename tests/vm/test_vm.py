@@ -210,7 +210,7 @@ def changed(output):
     return int(recap[1])
 
 
-def test_without_a_firewall(preflight):
+def test_all_traffic_passes_without_a_firewall(preflight):
     assert_only_open(set(PATHS))
     status = preflight()[1]
     checks = (

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A page's links, which are right in the repository, made right on the site."""
+"""Rewrite a page's repository-relative links so that they work on the documentation site."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ MARKDOWN = re.compile(r"(?<=\]\()(?!\w+:|#)([^)#\s]+)((?:#[^)\s]*)?\))")
 
 
 def for_the_site(page: str, text: str, site: Path, repository: Path) -> str:
-    """Return the page with links to other pages, and to the repository for what is no page.
+    """Return the page with links to site pages made absolute, and links to other files pointing to the repository.
 
-    A link to nothing is left as it is, or made one that Sphinx does not find: either way it ends the build.
+    A broken link stays broken, so that it fails the Sphinx build.
     """
     folder = posixpath.dirname(page)
 
@@ -30,5 +30,5 @@ def for_the_site(page: str, text: str, site: Path, repository: Path) -> str:
     def markdown(found: re.Match[str]) -> str:
         return target(found[1]) + found[2]
 
-    # What antsibull-docs and the site itself wrote has no links of the repository.
+    # Only Markdown pages have repository links; the generated pages do not.
     return MARKDOWN.sub(markdown, text) if (site / f"{page}.md").is_file() else text

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How Sphinx makes the documentation's site; `nox -s docs-site` lays out what it reads.
+"""The Sphinx configuration of the documentation site. `nox -s docs-site` prepares its sources.
 
-Nothing here asks the web: references to Ansible's own documentation become plain text (no intersphinx).
+The build works offline: references to Ansible's documentation become plain text (no intersphinx).
 """
 
 from __future__ import annotations
@@ -31,9 +31,9 @@ html_theme = "sphinx_ansible_theme"
 html_show_sphinx = False
 html_use_index = False
 html_copy_source = False
-# A heading's anchor is what a repository's own page gives it.
+# Generate the same heading anchors as GitHub does.
 myst_heading_anchors = 3
-# Labels of Ansible's own documentation, which is not asked; a wrong one of ours is still an error.
+# Label prefixes that may stay unresolved, mostly from Ansible's documentation. Any other unknown label is an error.
 OTHERS = (
     "action_plugins",
     "ansible_collections.ansible.",
@@ -54,7 +54,7 @@ def read(app: Sphinx, page: str, source: list[str]) -> None:
 def others(
     app: Sphinx, environment: BuildEnvironment, node: Element, text: TextElement
 ) -> TextElement | None:
-    """Show a reference to Ansible's own documentation as its text."""
+    """Render a reference to Ansible's own documentation as plain text."""
     return text if str(node.get("reftarget", "")).startswith(OTHERS) else None
 
 

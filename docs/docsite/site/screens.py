@@ -2,12 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A picture for docs/images from what a real run left: its HTML report, or what it wrote on the terminal.
+"""Take a screenshot for docs/images of a real run's HTML report or terminal output.
 
 .venv/bin/python docs/docsite/site/screens.py prod/reports/preflight.html docs/images/preflight.png --height 2380
+
 .venv/bin/python docs/docsite/site/screens.py run.txt docs/images/verify-terminal.png --lines 36
 
-where run.txt is what script -qc 'ansible-playbook k8n.cluster.verify -b' run.txt wrote.
+Record run.txt with: script -qc 'ansible-playbook k8n.cluster.verify -b' run.txt
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ from playwright.sync_api import Page, sync_playwright
 
 COLUMNS = 120
 WIDTH = 1200
-# The names that pyte gives to the sixteen colours, in those of a dark terminal.
+# Maps pyte's color names to a dark terminal theme.
 COLOURS = {
     "default": "#d8dee4", "red": "#ff7b72", "green": "#7ee787", "brown": "#e3b341", "blue": "#79c0ff",
     "magenta": "#d2a8ff", "cyan": "#76e3ea", "black": "#8b949e",
@@ -36,7 +37,7 @@ PAGE = (
 
 
 def terminal(written: bytes, lines: int) -> str:
-    """The last lines of a terminal that this was written to, as HTML."""
+    """Emulate a terminal with this output, and return its last lines as HTML."""
     screen = pyte.HistoryScreen(COLUMNS, lines, history=0)
     text = written if b"\r" in written else written.replace(b"\n", b"\r\n")
     pyte.ByteStream(screen).feed(text.rstrip())
@@ -53,7 +54,7 @@ def terminal(written: bytes, lines: int) -> str:
 
 
 def shoot(page: Page, source: Path, picture: Path, height: int, lines: int) -> None:
-    """Open it as its reader would, and take the picture."""
+    """Render the report or the terminal output in the browser, and save a screenshot."""
     if source.suffix == ".html":
         page.goto(source.resolve().as_uri())
         page.screenshot(path=picture)

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How long the real Kubespray takes with other settings of Ansible, on hosts where it has nothing left to do.
+"""Time the real Kubespray under different Ansible settings, on hosts that are already converged.
 
-What runs is the installed Kubespray's cluster.yml to the end of etcd, with no ansible.cfg (a), Kubespray's own (b), a
-real user's (c), that of k8n.cluster.init (d) and that with this collection as of 2026-11-30 (e), each in
-turn. As root; see tests/bench/README.md.
+It runs the installed Kubespray's cluster.yml through the etcd play with: (a) no ansible.cfg, (b) Kubespray's own, (c) a
+real user's, (d) that of k8n.cluster.init, and (e) the same with this collection as of 2026-11-30. Run as root; see
+tests/bench/README.md.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from typing import NamedTuple
 import page
 from runs import ROOT, Bench, Cost, set_up
 
-# runs has put tests/e2e on the path.
+# Importing `runs` puts tests/e2e on sys.path.
 # isort: split
 import _closed
 import _place
@@ -35,7 +35,7 @@ DELAY = [sys.executable, str(ROOT / "tests" / "lab" / "delay.py")]
 
 
 class Place(NamedTuple):
-    """Hosts: how many, in which network, and how far away in milliseconds."""
+    """A set of hosts: their number, their network, and the added round-trip time in milliseconds."""
 
     hosts: int
     network: str
@@ -61,11 +61,11 @@ SETTINGS = {
 
 
 def main(places: Sequence[str], settings: Sequence[str], rounds: int, release: str) -> int:
-    """Measure and print one table for each place; release is another Kubespray than the installed one, or empty."""
+    """Print one table of measurements per place. `release` optionally selects another Kubespray."""
     kubespray = set_up()
     if release and (why := _closed.lacks(release)):
         sys.exit(why)
-    # Places that are the same hosts share them.
+    # Places that differ only in latency share their hosts.
     for network in dict.fromkeys(PLACES[name].network for name in places):
         its = [PLACES[name] for name in places if PLACES[name].network == network]
         with ExitStack() as stack:
@@ -86,7 +86,7 @@ def main(places: Sequence[str], settings: Sequence[str], rounds: int, release: s
 
 @contextmanager
 def far_away(place: Place) -> Iterator[None]:
-    """The place's hosts behind a round trip."""
+    """Add the place's round-trip time to SSH connections for the duration of the block."""
     process = subprocess.Popen(
         [*DELAY, f"{place.network}.0/24", str(place.milliseconds)], stdout=subprocess.PIPE
     )
@@ -100,9 +100,9 @@ def far_away(place: Place) -> Iterator[None]:
 
 
 def report(place: Place, versions: tuple[str, str], costs: Mapping[str, Sequence[Cost]]) -> None:
-    """Print a table; its ratios are to the median of Kubespray's own settings, or of the first ones.
+    """Print a table with ratios to the median of (b), or of the first settings if (b) was not measured.
 
-    Where (b) and (d) were measured, they go into .cache/bench.md.
+    If both (b) and (d) were measured, also write them to .cache/bench.md.
     """
     core, kubespray = versions
     far = f"{place.milliseconds} ms away" if place.milliseconds else "near"

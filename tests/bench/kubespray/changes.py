@@ -18,7 +18,7 @@ from pathlib import Path
 
 from runs import PLAYBOOK, Bench, set_up
 
-# runs has put tests/e2e on the path.
+# Importing `runs` puts tests/e2e on sys.path.
 # isort: split
 import _closed
 import _measured
@@ -27,13 +27,13 @@ from _cluster import ADOPT, APPLY, DEPLOY, PLAN, LabCluster, well
 from _kubernetes import assert_ready
 
 ADDRESSES = [f"10.123.1.{last}" for last in range(11, 16)]
-# The other two join as workers.
+# The initial cluster. The other two addresses join later as workers.
 CLUSTER = ADDRESSES[:3]
 COLLECTION = "Collect the cluster state from the hosts"
 
 
 def timed(bench: Bench, *command: str) -> float:
-    """The seconds of a command of this collection, with new connections. Prints those of its plays."""
+    """Run one of our commands over new connections. Print the seconds per play, and return the total."""
     bench.disconnect()
     ran = bench.cluster.run(*command)
     well(ran)
@@ -44,7 +44,7 @@ def timed(bench: Bench, *command: str) -> float:
 
 
 def applied(bench: Bench) -> float:
-    """apply plans again, so its time includes one plan."""
+    """Run plan, then time apply. apply plans again, so its time includes one plan."""
     assert "PLAN: 1 step." in well(bench.cluster.run(*PLAN))
     return timed(bench, *APPLY)
 
@@ -106,7 +106,7 @@ def kubelet_setting(bench: Bench) -> tuple[float, float]:
 
 
 def planning(bench: Bench) -> tuple[float, float]:
-    """The baseline is the same run until the hosts have reported their state."""
+    """Time plan. The baseline is the part of the same run until the hosts have reported their state."""
     bench.cluster.set_variables(kubelet_logfiles_max_nr=6)
     bench.disconnect()
     began = time.time()
@@ -121,7 +121,7 @@ def assert_max_pods(cluster: LabCluster, count: int) -> None:
         cluster.said(host, f"sudo grep -x 'maxPods: {count}' /etc/kubernetes/kubelet-config.yaml")
 
 
-# With their target ratios. Each starts from the cluster that the previous one leaves.
+# Name, function and target ratio. Each operation starts from the cluster that the previous one leaves.
 OPERATIONS = (
     ("first deployment", first_deployment, 0.65),
     ("one control plane setting", control_plane_setting, 0.3),

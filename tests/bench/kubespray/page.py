@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The table by ansible-core in .cache/bench.md, into which bench.py writes what it has measured."""
+"""The table in .cache/bench.md, with the results of bench.py by ansible-core version."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ _HEAD = """\
 
 
 class Median(NamedTuple):
-    """Seconds on the wall and of the control node's CPU."""
+    """The median wall time and control node CPU time, in seconds."""
 
     wall: float
     cpu: float
 
 
 def write(core: str, hosts: str, kubespray: str, rounds: int, took: Mapping[str, Median]) -> None:
-    """Put one row in the place of that of the same minor version and hosts; took has (b) and (d), and maybe (e)."""
+    """Add or replace the row for this minor version and these hosts. `took` has (b), (d) and optionally (e)."""
     b, d = took["b"], took["d"]
     key = f"| {core.rpartition('.')[0]} | {hosts} |"
     cells = (

@@ -12,7 +12,7 @@ from functools import partial
 
 from runs import set_up
 
-# runs has put tests/e2e on the path.
+# Importing `runs` puts tests/e2e on sys.path.
 # isort: split
 import _default
 import _measured
@@ -21,7 +21,7 @@ from _life import Life, Stage, living
 from stages import upgrades
 
 FIRST = Stage(upgrades.up_with_previous_kubernetes, checkpoint=True)
-# The resume has reached the same point when it has run this task again.
+# The task at which the upgrade is killed. The resume has caught up once it has run this task again.
 INTERRUPTED = "Check api is up"
 BASELINE = (
     "ANSIBLE_CONFIG=~/kubespray/ansible.cfg ansible-playbook -i cluster.k8n.yml -b -K "

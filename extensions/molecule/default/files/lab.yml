@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The defaults, on guests as an installer leaves them: one with an old name.
+# Freshly installed guests for the scenario with default variables. One has an outdated hostname.
 name: molecule
 hosts:
   - {name: d1, address: 10.91.1.11}

@@ -15,7 +15,7 @@ testinfra_hosts = ["ssh://f1", "ssh://f2"]
 OWN_AND_PEER = {"f1": ("10.132.1.11", "10.132.1.12"), "f2": ("10.132.1.12", "10.132.1.11")}
 
 
-def test_from_outside_the_sources(host: Host) -> None:
+def test_only_public_ports_are_open_from_outside_the_allowed_sources(host: Host) -> None:
     address = OWN_AND_PEER[host.backend.get_hostname()][0]
     socket.create_connection((address, 2222), 30).close()
     # Nothing listens on the other ports, so "refused" means that the packet has passed the firewall.
@@ -26,7 +26,7 @@ def test_from_outside_the_sources(host: Host) -> None:
 
 
 @pytest.mark.parametrize(("port", "allowed"), [(10250, True), (31000, True), (9999, False)])
-def test_from_another_node(host: Host, port: int, allowed: bool) -> None:
+def test_only_cluster_ports_are_open_to_another_node(host: Host, port: int, allowed: bool) -> None:
     peer = OWN_AND_PEER[host.backend.get_hostname()][1]
     result = host.run(
         f"socat -u /dev/null TCP:{peer}:{port},connect-timeout={30 if allowed else 0.5}"

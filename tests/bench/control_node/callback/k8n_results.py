@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Leaves in the file K8N_RESULTS what each task came to on each host, in lines that two runs can be compared by."""
+"""Write each task's result on each host to the file $K8N_RESULTS, in a form that is comparable between runs."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ type: aggregate
 short_description: For tests/bench/control_node
 description: Leaves what each task came to on each host in a file.
 """
-# Names of temporary files, and times.
+# The parts of a result that vary between runs: temporary file names and times.
 _EACH_TIME = re.compile(
     r"ansible[\w.-]*tmp[\w./-]*|\d{4}-\d\d-\d\d[ T][\d:.]+|0:00:00\.\d+|/tmp/[\w./-]+"
 )
@@ -30,7 +30,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
     CALLBACK_NAME = "k8n_results"
-    # Found by its folder, so that callbacks_enabled stays what is measured.
+    # Loaded from its directory, so that callbacks_enabled holds only the measured callbacks.
     CALLBACK_NEEDS_ENABLED = False
 
     def __init__(self) -> None:
@@ -45,7 +45,7 @@ class CallbackModule(CallbackBase):
         self._task += 1
 
     def _ended(self, state: str, result: Any) -> None:
-        # From ansible-core 2.19 on they have what Ansible says each time that it makes facts into variables.
+        # Omit warnings: since ansible-core 2.19 they include one for every conversion of facts to variables.
         came = {key: value for key, value in result._result.items() if key != "warnings"}
         text = json.dumps(came, sort_keys=True, default=repr)
         digest = hashlib.sha256(_EACH_TIME.sub("", text).encode()).hexdigest()[:16]
