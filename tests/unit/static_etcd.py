@@ -92,7 +92,7 @@ class Host:
 @contextmanager
 def cluster(root: Path, binaries: Path, count: int) -> Iterator[list[Host]]:
     """Start the members n1, n2 and so on, and write their inventory to root/hosts.json."""
-    # Derive the addresses from the PID: the ports are fixed, and `make test` runs the unit tests twice in parallel.
+    # Derive the addresses from the PID: the ports are fixed, and pytest workers run in parallel.
     network = f"127.{os.getpid() // 256 % 250 + 1}.{os.getpid() % 256}"
     hosts = [Host(root / f"n{number}", f"{network}.{number}") for number in range(1, count + 1)]
     _certificates(root / "ssl", ["127.0.0.1", *(host.address for host in hosts)])

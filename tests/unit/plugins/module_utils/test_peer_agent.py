@@ -30,6 +30,12 @@ PATIENT = (
     "import sys; agent = {'__name__': 'patient'}; exec(open(sys.argv[1]).read(), agent); "
     "agent['_SILENT_SECONDS'] *= 3600; agent['serve'](sys.stdin.buffer, sys.stdout.buffer)",
 )
+# Python options for an agent whose interface MTU is 1500, whatever interfaces this machine has.
+ETHERNET = (
+    "-c",
+    "import sys; agent = {'__name__': 'ethernet'}; exec(open(sys.argv[1]).read(), agent); "
+    "agent['interface_mtus'] = lambda: [1500]; agent['serve'](sys.stdin.buffer, sys.stdout.buffer)",
+)
 
 
 class Process:
@@ -328,7 +334,7 @@ def test_path_that_drops_large_packets_has_a_lower_mtu(agent):
     way = _LossyPath(1450, 600)
     way.start()
 
-    mtu = agent().probe(A, mtu=way.port)["mtu"]
+    mtu = agent(through=ETHERNET).probe(A, mtu=way.port)["mtu"]
 
     assert mtu["largest"] == 1440
 
@@ -338,9 +344,9 @@ def test_temporary_loss_of_large_packets_does_not_lower_the_mtu(agent):
     way = _LossyPath(1450, 1.5)
     way.start()
 
-    mtu = agent().probe(A, mtu=way.port)["mtu"]
+    mtu = agent(through=ETHERNET).probe(A, mtu=way.port)["mtu"]
 
-    assert mtu["largest"] == mtu["interface"]
+    assert mtu["largest"] == mtu["interface"] == 1500
 
 
 def test_probes_work_over_ipv6(agent):
