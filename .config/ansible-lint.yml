@@ -3,13 +3,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 profile: production
 offline: true
+skip_list:
+  # The building blocks are in plugins/*/__internal/SUBJECT, so that ansible-doc does not list them.
+  - fqcn[deep]
+  # Tasks call them by their released names, which redirect there and which the progress callback recognizes.
+  - fqcn[canonical]
 exclude_paths:
   - .cache/
   - .lab/
   - .nox/
   - .venv/
   - changelogs/changelog.yaml
-  # As that release wrote it.
+  # Recorded output of that release.
   - tests/unit/released/directory-0.3.0/
   # They keep the released return value `values`, whose name ansible-test rejects from 2.21 on.
   - tests/sanity/ignore-2.21.txt
