@@ -37,7 +37,7 @@ def memory(pid: int) -> int:
 
 
 def run(root: Path, playbook: str, **variables: object) -> tuple[float, float]:
-    """Seconds, and peak megabytes."""
+    """Run a playbook, and return its seconds and its peak memory in MB."""
     argv = [
         "ansible-playbook",
         "-i",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What hosts and peers can hand us."""
+"""Fuzz targets for data that comes from hosts and peer agents."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ def _samples(module: Any) -> dict[str, Any]:
 
 _SETTINGS = _samples(kubespray_settings)
 HOST = Host("n1", frozenset(GROUPS), {"ip": "10.1.1.1"}, _SETTINGS, THRESHOLDS)
-# What this machine says of itself, without what takes long.
+# A real probe result from this machine, without the slow parts.
 ANSWER = collect.collect(
     {**judge.wants(HOST), "login": "root", "remote_tmp": {"path": "/tmp", "above": "/tmp", "writable": True},
      "left_out": ["downloads", "etcd_disk"]},
@@ -195,7 +195,7 @@ def _peer(line: bytes) -> None:
 
 
 class _Answering:
-    """In place of ssh-keyscan."""
+    """A fake ssh-keyscan that returns fixed output."""
 
     def __init__(self, said: tuple[str, str]) -> None:
         self._said = said

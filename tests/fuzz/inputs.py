@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Inputs for the fuzzing: values as JSON and YAML have them, and good samples in which something is different."""
+"""Fuzzing inputs: random JSON and YAML values, and mutations of valid samples."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from typing import Any
 
 from hypothesis import strategies as st
 
-# What has done harm somewhere: escapes, lines, templates, other directions, numbers that are none, commands.
+# Strings that are known to cause trouble: escapes, line breaks, templates, bidi controls, odd numbers, shell commands.
 NASTY = [
     "", " ", "\n", "\x1b[2J\x1b]0;OWNED\x07", "a\nb", "a\r\nb\x0bc\x85d\u2028e", "\u202egnp.exe", "\ud800", "\x00",
     "{{ 7 * 7 }}", "{% raw %}", "${HOME}", "$(id)", "`id`", "'; id; '", "../../etc/passwd", "/", "//", "/dev/zero",
@@ -47,7 +47,7 @@ _LETTERS = [*"abz019 .:/-_=,%@{}[]\\\"'\n\t", "\x1b", "\u202e", "\ud800", "\U000
 
 
 def deep(levels: int = 3000) -> Any:
-    """Lists within each other, more than Python likes."""
+    """Return lists nested more deeply than Python's recursion limit."""
     value: Any = []
     for _level in range(levels):
         value = [value]
@@ -55,7 +55,7 @@ def deep(levels: int = 3000) -> Any:
 
 
 def bomb() -> Any:
-    """What a few lines of YAML stand for: 9 ** 40 texts."""
+    """Return the expansion of a small YAML alias bomb: 9 ** 40 strings."""
     value: Any = "x"
     for _level in range(40):
         value = [value] * 9
@@ -63,7 +63,7 @@ def bomb() -> Any:
 
 
 def _value(random: Random, is_yaml: bool, depth: int = 0) -> Any:
-    """A value as JSON has it, or also one that only YAML has. Python's own chance, since most inputs are made of it."""
+    """Return a random JSON value, or a YAML-only one if `is_yaml`. Uses `random`, which is faster than Hypothesis."""
     kind = random.randrange(12 if depth < 3 else 8)
     if kind < 4:
         return random.choice(NASTY)
@@ -83,7 +83,7 @@ def _value(random: Random, is_yaml: bool, depth: int = 0) -> Any:
     }
 
 
-# Python does not write such a number, but reads it, such as from hexadecimal digits.
+# Values that only YAML can produce. Python can parse the huge integer from hex, but refuses to print it.
 _OF_YAML: list[Callable[[], Any]] = [
     lambda: datetime.date(1, 1, 1), lambda: datetime.datetime(2026, 1, 1), lambda: b"\xff", lambda: {"a"},
     lambda: 1 << 20000, lambda: {1: 2, None: 3}, deep, bomb,
@@ -91,13 +91,13 @@ _OF_YAML: list[Callable[[], Any]] = [
 
 
 class Batch(list[Any]):
-    """Inputs that come together: to draw one costs more than most targets take for it."""
+    """Several inputs drawn at once, because a Hypothesis draw costs more than most targets take to run."""
 
     def __repr__(self) -> str:
         return f"{len(self)} inputs"
 
     def _repr_pretty_(self, printer: Any, _cycle: bool) -> None:
-        """For hypothesis, which would write out all that lists stand for; run.py says which input it was."""
+        """Keep Hypothesis from printing the fully expanded lists. run.py reports the failing input itself."""
         printer.text(repr(self))
 
 
@@ -105,7 +105,7 @@ _BATCH = 20
 
 
 def altered(sample: Any, is_yaml: bool = False, most: int = 4) -> st.SearchStrategy[Batch]:
-    """The sample, in which up to so many things are other values, are missing, or have company; many at a time."""
+    """Return a strategy for batches of `sample` with up to `most` values replaced, removed or added."""
     packed = pickle.dumps(sample)
 
     def batch(seed: int) -> Batch:
@@ -116,7 +116,7 @@ def altered(sample: Any, is_yaml: bool = False, most: int = 4) -> st.SearchStrat
 
 
 def each(strategy: st.SearchStrategy[Any], call: Callable[[Any], Any]) -> st.SearchStrategy[Any]:
-    """What call makes of each input."""
+    """Map `call` over each input of a strategy, including those in batches."""
     return strategy.map(
         lambda value: Batch(map(call, value)) if isinstance(value, Batch) else call(value)
     )
@@ -145,7 +145,7 @@ def _altered(packed: bytes, random: Random, is_yaml: bool, most: int) -> Any:
 def text_of(
     strategy: st.SearchStrategy[Any], written: Callable[[Any], str]
 ) -> st.SearchStrategy[Any]:
-    """Values as a text has them, sometimes cut off or with something in the middle."""
+    """Serialize each value with `written`, and often truncate the text or insert something into it."""
     return each(strategy, lambda value: _damaged(written(value)))
 
 

@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""Strange inputs for everything that a host, a peer, a file or a user can hand us: `nox -s fuzz`.
+"""Fuzz everything that takes input from a host, a peer, a file or a user. Run with `nox -s fuzz`.
 
-Each target says what may be raised for an input; anything else is a traceback that a user would see. It is shown with
-the input that brings it about.
+Each target declares the exceptions that it may raise. Any other would be a traceback for the user, and is reported with
+the input that caused it.
 """
 
 from __future__ import annotations
@@ -28,24 +28,24 @@ from hypothesis.errors import HypothesisException, HypothesisWarning
 from inputs import Batch
 from targets import TARGETS, Target
 
-# By default so many inputs in all, and more of the targets that are quick.
+# The default total number of inputs. Fast targets get a larger share.
 _INPUTS = 104_000
 
 
 class _EnoughError(BaseException):
-    """The time is up, or there were as many as are wanted.
+    """The time limit or the number of inputs is reached.
 
-    Not an Exception, which Hypothesis would take for a fault of the input and try again.
+    Not an Exception, which Hypothesis would treat as a failure and retry.
     """
 
 
 def _fuzz(target: Target, inputs: int, until: float, number: int, folder: Path) -> int:
-    """Give a target so many inputs, or until then; returns how many it had."""
+    """Run a target on `inputs` inputs or until the deadline `until`. Return the number of inputs tried."""
     tried, found = 0, False
 
     def once(value: object) -> None:
         nonlocal tried, found
-        # A fault that was found is made as small as it can be first; it has to come again for that.
+        # After a failure, ignore the limits, so that Hypothesis can reproduce and shrink it.
         if not found and (time.monotonic() > until or tried >= inputs):
             raise _EnoughError
         for each in value if isinstance(value, Batch) else [value]:
@@ -66,7 +66,7 @@ def _fuzz(target: Target, inputs: int, until: float, number: int, folder: Path) 
         deadline=None,
         database=None,
         suppress_health_check=list(HealthCheck),
-        # Without those that trace each line, or want the same input twice.
+        # Omit the phases that trace every line or replay inputs.
         phases=(Phase.generate, Phase.shrink),
     )(seed(number)(test))
     with contextlib.suppress(_EnoughError):
@@ -75,7 +75,7 @@ def _fuzz(target: Target, inputs: int, until: float, number: int, folder: Path) 
 
 
 def main() -> int:
-    """All targets, or those that are named; 1 where one has raised what it must not."""
+    """Fuzz the named targets, or all. Return 1 if one raised an undeclared exception."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--inputs", type=int, default=_INPUTS, help="how many in all")
     parser.add_argument("--seconds", type=float, default=float("inf"), help="how long in all")
@@ -84,7 +84,7 @@ def main() -> int:
     options = parser.parse_args()
     chosen = [each for each in TARGETS if not options.targets or each.name in options.targets]
     print(f"seed {options.seed}")
-    # That it is expensive to show a large input, when there is one to be shown.
+    # Hypothesis warns that printing a large failing input is expensive.
     warnings.simplefilter("ignore", HypothesisWarning)
     weights, total, failed = sum(each.weight for each in chosen), 0, []
     begun = time.monotonic()
@@ -93,7 +93,7 @@ def main() -> int:
         for place, target in enumerate(chosen):
             share = -(-options.inputs * target.weight // weights)
             started = time.monotonic()
-            # What is left, shared among those that are left.
+            # Share the remaining time among the remaining targets.
             left = begun + options.seconds - started
             until = started + left / (len(chosen) - place)
             try:

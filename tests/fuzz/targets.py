@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What users and files can hand us; and all targets."""
+"""Fuzz targets for input from users and files, and the list of all targets."""
 
 from __future__ import annotations
 
@@ -87,7 +87,7 @@ _RECORD = {
     "removed": {"y": {"gone_in": "1"}},
 }
 _TIMINGS = {"version": 1, "runs": {"key": {"seconds": 1.5, "total": 3, "starts": [["a", 0.5]]}}}
-# What a batch leaves, and a machine that runs one.
+# Samples of a batch's result files and of a runner's event stream.
 _ANSWERS = {
     "version": 1, "started": "2026-12-19T09:00:00Z", "ended": "2026-12-19T09:10:00Z",
     "hosts": {"n1": {"address": "10.1.1.1", "results": {"probes": {"clock": 1}, "states": {}}}},
@@ -112,7 +112,7 @@ _COMMANDS = st.sampled_from([
 def _inventory(given: Any) -> None:
     written = given if isinstance(given, dict) else {"nodes": given}
     try:
-        # Text for names, as YAML alone gives other keys to a source.
+        # Convert the keys to strings, since only YAML can produce other key types.
         build_cluster({str(key): value for key, value in written.items()}, _DEFAULTS, Path.cwd())
     except IpListError as exc:
         for mistake in exc.mistakes:
@@ -167,7 +167,7 @@ def _masked(given: tuple[str, str, str]) -> None:
     word = before + form.format("S3CRETVALUE") + after
     for words in (["-e", word], [f"-e{word}"], [f"--extra-vars={word}"]):
         command, _hidden = masked(["ansible-playbook", *words])
-        # Beside it something else may have broken the form, but where that is known to hold a secret it is hidden.
+        # Even if the surrounding text makes the argument unparsable, the secret must stay hidden.
         assert "S3CRETVALUE" not in command, command
 
 

@@ -1,10 +1,10 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What somebody could break without noticing, and the tests that must notice. `find` stands once in `file`; `tests` are
-# below tests/unit.
+# Mutations that the tests must catch. Each replaces `find`, which must occur exactly once in `file`, with `put`. The
+# paths in `tests` are relative to tests/unit.
 
-# Judges of one host.
+# Per-host checks.
 - file: plugins/plugin_utils/_checks/host/storage.py
   find: "if free < wanted and wanted >"
   put: "if free > wanted and wanted >"
@@ -142,7 +142,7 @@
   put: 'if downloads.get("once"):'
   tests: [plugins/plugin_utils/_checks/host/test_judge_downloads.py]
 
-# What is sorted in, and the user's levels.
+# The classification of results, and the user's severity levels.
 - file: plugins/plugin_utils/_checks/model.py
   find: "self.passed += [check.id for check in checks if check.id not in said]"
   put: "self.passed += [check.id for check in checks]"
@@ -218,7 +218,7 @@
   put: "if heads:"
   tests: [plugins/plugin_utils/_inventory/test_roles.py]
 
-# Between the hosts.
+# Checks between hosts.
 - file: plugins/plugin_utils/_checks/between_hosts/rtt.py
   find: "worst * _ELECTION_ROUND_TRIPS <= election:"
   put: "worst * _ELECTION_ROUND_TRIPS <= election * 2:"
@@ -297,7 +297,7 @@
   put: "return not self.ready"
   tests: [plugins/plugin_utils/_kubespray/installation/test_installation_plan.py]
 
-# Whose variable counts.
+# Variable precedence.
 - file: plugins/plugin_utils/_kubespray/settings/variables.py
   find: '_OF_ROLES = ("defaults", "vars")'
   put: '_OF_ROLES = ("defaults",)'
@@ -345,7 +345,7 @@
   put: ""
   tests: [playbooks/test_whose_word.py]
 
-# What proves a closed place.
+# The mirror checks for air-gapped environments.
 - file: plugins/module_utils/_host/mirror.py
   find: 'if found != file["checksum"]:'
   put: "if size == 0:"
@@ -399,7 +399,7 @@
   put: "'all' if k8n_batch"
   tests: [playbooks/test_wiring.py]
 
-# What brings a changed setting to a cluster.
+# Applying a changed setting to a cluster.
 - file: plugins/plugin_utils/_kubespray/reach.py
   find: "whole = whole or None in needed or not alone"
   put: "whole = whole or None in needed"

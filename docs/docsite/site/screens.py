@@ -4,9 +4,8 @@
 
 """Take a screenshot for docs/images of a real run's HTML report or terminal output.
 
-.venv/bin/python docs/docsite/site/screens.py prod/reports/preflight.html docs/images/preflight.png --height 2380
-
-.venv/bin/python docs/docsite/site/screens.py run.txt docs/images/verify-terminal.png --lines 36
+  .venv/bin/python docs/docsite/site/screens.py prod/reports/preflight.html docs/images/preflight.png --height 2380
+  .venv/bin/python docs/docsite/site/screens.py run.txt docs/images/verify-terminal.png --lines 36
 
 Record run.txt with: script -qc 'ansible-playbook k8n.cluster.verify -b' run.txt
 """

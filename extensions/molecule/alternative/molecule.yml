@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Without the check run of ../config.yml, in which nothing fixes the slow sudo: 20 s a task.
+# Omits the check-mode run of ../config.yml, which would not fix the slow sudo and would take 20 s per task.
 scenario:
   test_sequence:
     - destroy

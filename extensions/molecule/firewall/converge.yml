@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Only the firewall tasks, with fixed rules, so that it is short and needs no Kubespray. `make vm` runs the whole role.
+# Runs only the firewall tasks, with fixed rules, to be fast and need no Kubespray. `make vm` runs the whole role.
 - name: Set up the firewalls
   hosts: firewall
   gather_facts: false

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A host is up while the scenario whose name is its group's is.
+# Each group is named after a scenario, and its hosts are up only while that scenario runs.
 k8s_cluster:
   children:
     default:

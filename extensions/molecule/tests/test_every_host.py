@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What holds on every host after k8n.cluster.prepare, whatever the variables."""
+"""Checks that hold on every host after k8n.cluster.prepare, in every scenario."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ testinfra_hosts = [f"ssh://{name}" for name in GUESTS]
 
 @pytest.fixture
 def guest(host: Host) -> dict[str, Any]:
-    """The lab's entry of the host: its name and address."""
+    """The host's entry in lab.yml, with its name and address."""
     return GUESTS[host.backend.get_hostname()]
 
 
 def test_sudo_does_not_wait_for_a_name_server(host: Host) -> None:
     seconds = host.check_output("bash -c 'TIMEFORMAT=%R; time sudo -n -k true' 2>&1")
-    # The silent name server costs 20 s; a busy machine costs some, too.
+    # A DNS timeout would take 20 s. The limit leaves room for a busy machine.
     assert float(seconds) < 10
 
 
-def test_own_line_comes_first(host: Host, guest: dict[str, Any]) -> None:
+def test_own_entry_comes_first_in_etc_hosts(host: Host, guest: dict[str, Any]) -> None:
     lines = host.file("/etc/hosts").content_string.splitlines()
     names = dict.fromkeys([guest["name"], guest["name"].split(".")[0]])
     assert lines[:3] == [
@@ -44,7 +44,7 @@ def test_own_line_comes_first(host: Host, guest: dict[str, Any]) -> None:
     assert "127.0.0.1 localhost" in lines
 
 
-def test_own_name_resolves_to_the_own_address(host: Host, guest: dict[str, Any]) -> None:
+def test_hostname_resolves_to_the_hosts_own_address(host: Host, guest: dict[str, Any]) -> None:
     assert host.check_output("getent ahosts %s", guest["name"]).split()[0] == guest["address"]
 
 
@@ -53,7 +53,7 @@ def test_hostname_is_the_inventory_name(host: Host, guest: dict[str, Any]) -> No
     assert host.file("/etc/hostname").content_string == f"{guest['name']}\n"
 
 
-def test_login_is_in_the_group_sudo(host: Host) -> None:
+def test_ssh_user_is_in_the_sudo_group(host: Host) -> None:
     assert "sudo" in host.user("server").groups
 
 

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the early plays of the real Kubespray cost the control node, with and without each of our speed-ups.
+"""Measure the control node's CPU time for Kubespray's early plays, with and without each speed-up.
 
-The hosts answer from memory, so that nothing else costs anything. The exit status is 1 where a task came to something
-else on a host than without the speed-ups. See tests/bench/README.md.
+The hosts are mocked in memory, so only the control node's work counts. The exit status is 1 if a task result differs
+from the one without speed-ups. See tests/bench/README.md.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ from _environment import COLLECTIONS_PATH, KUBESPRAY, installed_kubespray
 HERE = Path(__file__).resolve().parent
 PATHS = os.environ.get("ANSIBLE_COLLECTIONS_PATH", COLLECTIONS_PATH)
 ANSIBLE = (sys.executable, "-m", "ansible")
-# The play after the measured ones.
+# The first play that is not measured.
 NEXT_PLAY = "Install etcd"
 SPEED_UPS = (
     "compiled_templates",
@@ -59,7 +59,7 @@ class Cost(NamedTuple):
 
 
 def main(hosts: int, rounds: int, settings: Sequence[str], arguments: Sequence[str]) -> int:
-    """Measure each of the settings in turn; print its CPU and the ratio to the first of them."""
+    """Measure each of `settings`, and print its CPU time and the ratio to the first."""
     installed = installed_kubespray(PATHS)
     if installed is None:
         print("Kubespray is not installed; `make setup` says how it gets there.", file=sys.stderr)
@@ -95,7 +95,7 @@ def main(hosts: int, rounds: int, settings: Sequence[str], arguments: Sequence[s
 
 
 def prepare(folder: Path, kubespray: Path, hosts: int) -> None:
-    """A copy of Kubespray that ends early, takes any ansible-core and goes on after an error; hosts and their facts."""
+    """Write the inventory, mock facts, and a Kubespray copy that stops early, allows any core and ignores errors."""
     copy = folder / KUBESPRAY
     shutil.copytree(kubespray, copy, ignore=shutil.ignore_patterns(".git"))
     plays = copy / "playbooks"
@@ -104,7 +104,7 @@ def prepare(folder: Path, kubespray: Path, hosts: int) -> None:
     (plays / "cluster.yml").write_text(before)
     for name in ("cluster.yml", "boilerplate.yml", "internal_facts.yml"):
         text = (plays / name).read_text()
-        # A host that answers from memory does not have all that a task looks for.
+        # Ignore errors, because the mock hosts lack some results that tasks expect.
         (plays / name).write_text(
             text.replace(
                 "  gather_facts: false\n", "  gather_facts: false\n  ignore_errors: true\n"
@@ -126,7 +126,7 @@ def prepare(folder: Path, kubespray: Path, hosts: int) -> None:
                 "kube_control_plane": {"hosts": {"node1": {}}},
                 "etcd": {"hosts": {"node1": {}}},
                 "kube_node": {"hosts": names},
-                # Kubespray would make it, with the hosts in the order in which they answer: run_once takes the first.
+                # Define the group here. Kubespray would fill it in the order of the responses, which affects run_once.
                 "k8s_cluster": {"children": {"kube_control_plane": {}, "kube_node": {}}},
             },
         }
@@ -137,7 +137,7 @@ def prepare(folder: Path, kubespray: Path, hosts: int) -> None:
         check=True, capture_output=True, text=True,
     ).stdout  # fmt: skip
     service = {"source": "systemd", "state": "running", "status": "enabled"}
-    # As many as a host with Kubernetes has.
+    # About as many services as a Kubernetes host has.
     services = {
         name: {"name": name, **service} for name in (f"unit-{n}.service" for n in range(180))
     }
@@ -146,12 +146,12 @@ def prepare(folder: Path, kubespray: Path, hosts: int) -> None:
         "service_facts": {"services": services},
     }
     (folder / "facts.json").write_text(json.dumps(facts))
-    # Not the user's.
+    # An empty config, so that the user's is not read.
     (folder / "ansible.cfg").touch()
 
 
 def run(folder: Path, speed_ups: Sequence[str], arguments: Sequence[str]) -> tuple[Cost, list[str]]:
-    """What all of a run's processes cost, and what each task came to on each host."""
+    """Run Kubespray, and return the CPU time of all its processes and the result lines of all tasks."""
     shutil.rmtree(folder / "facts", ignore_errors=True)
     environment = {
         **{key: value for key, value in os.environ.items() if not key.startswith("ANSIBLE_")},
@@ -165,11 +165,11 @@ def run(folder: Path, speed_ups: Sequence[str], arguments: Sequence[str]) -> tup
         "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(folder / "facts"),
         "ANSIBLE_GATHERING": "smart",
         "ANSIBLE_PIPELINING": "true",
-        # What k8n.cluster.init sets for 20 hosts.
+        # The values that k8n.cluster.init sets for 20 hosts.
         "ANSIBLE_FORKS": "20",
         "ANSIBLE_INTERNAL_POLL_INTERVAL": "0.02",
         "ANSIBLE_DEPRECATION_WARNINGS": "false",
-        # Kubespray 2.31 has conditions that ansible-core 2.19 does not take otherwise.
+        # Kubespray 2.31 has non-boolean conditionals, which ansible-core 2.19 otherwise rejects.
         "ANSIBLE_ALLOW_BROKEN_CONDITIONALS": "true",
         "K8N_FACTS": str(folder / "facts.json"),
         "K8N_RESULTS": str(folder / "results"),
@@ -192,7 +192,7 @@ def cpu() -> Cost:
 
 
 def differences(wanted: Sequence[str], results: Sequence[str]) -> list[str]:
-    """At most ten lines of each."""
+    """Return up to ten missing and ten unexpected result lines."""
     return [
         *(f"- {line}" for line in wanted if line not in results)][:10] + [
         *(f"+ {line}" for line in results if line not in wanted)][:10]  # fmt: skip

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from runs import set_up
 
-# runs has put tests/e2e on the path.
+# Importing `runs` puts tests/e2e on sys.path.
 # isort: split
 import _closed
 import _place
@@ -28,7 +28,10 @@ TARGET = 0.4
 
 
 def plan_blank_workers(cluster: LabCluster) -> None:
-    """Replacing the containers is faster than remove_node.yml, and leaves no downloads behind."""
+    """Reset the workers to blank hosts, and plan adding them.
+
+    Replacing the containers is faster than remove_node.yml, and leaves no downloads behind.
+    """
     if WORKERS[0] in cluster.hosts:
         for host in WORKERS:
             cluster.off(host)
@@ -44,7 +47,7 @@ def plan_blank_workers(cluster: LabCluster) -> None:
 
 
 def cpu_seconds(cluster: LabCluster, *options: str) -> float:
-    """SSH masters and lock keepers detach, and are not counted."""
+    """Return the CPU seconds of adding the workers, excluding the detached SSH masters and lock keepers."""
     plan_blank_workers(cluster)
     before = sum(os.times()[2:4])
     _runners.join(cluster, *options)

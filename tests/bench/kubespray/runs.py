@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs of the real Kubespray under several settings of Ansible, and what each costs."""
+"""Run the real Kubespray under several Ansible settings, and measure each run."""
 
 from __future__ import annotations
 
@@ -29,18 +29,18 @@ import _release  # noqa: E402 # found by the line above
 from _cluster import LabCluster  # noqa: E402 # found by the line above
 from _environment import COLLECTIONS, KUBESPRAY  # noqa: E402 # _closed has put it on the path
 
-# The play after the measured ones.
+# The first play that is not measured.
 NEXT_PLAY = "Install Kubernetes nodes"
-# What k8n.cluster.controller has installed in a cluster directory.
+# Where k8n.cluster.controller installs Kubespray in a cluster directory.
 CURRENT = Path(".k8n") / "controller" / "current"
 PLAYBOOK = "kubernetes_sigs.kubespray.cluster"
-# (e) is this commit, the last with two callbacks for speed. To switch off the later ones would leave it what those two
-# have gained since.
+# The commit for (e), the last with only two speed callbacks. Merely disabling the later callbacks would keep the
+# improvements that those two have had since.
 EARLIER = "4478836390c9d66c20860d6c811b7da4596c284c"
 
 
 class Cost(NamedTuple):
-    """One run: seconds on the wall and of the control node's CPU, and what the callback counted."""
+    """The cost of one run: wall and control node CPU seconds, and the counts from the k8n_count callback."""
 
     wall: float
     cpu: float
@@ -48,7 +48,7 @@ class Cost(NamedTuple):
 
 
 def set_up() -> Path:
-    """The installed Kubespray; ends the program where there is none."""
+    """Return the path of the installed Kubespray, or exit if it is missing."""
     kubespray = _closed.use_installed()
     if kubespray is None:
         sys.exit("Kubespray is not installed; `make setup` says how it gets there.")
@@ -56,7 +56,7 @@ def set_up() -> Path:
 
 
 class Bench:
-    """A cluster's directory, and one more folder for each of the other settings."""
+    """Runs Kubespray on a cluster with each of the Ansible settings to compare."""
 
     def __init__(
         self,
@@ -66,9 +66,9 @@ class Bench:
         release: str = "",
         whole: bool = False,
     ) -> None:
-        """kubespray is the installed one, release the one that the cluster's directory has in its place.
+        """`kubespray` is the installed collection. `release`, if set, selects the one in the cluster directory.
 
-        Unless whole is set, cluster.yml stops after etcd.
+        Unless `whole` is true, cluster.yml stops after etcd.
         """
         if release:
             kubespray = cluster.directory / CURRENT / "collections" / KUBESPRAY
@@ -83,18 +83,18 @@ class Bench:
         copy = self.collections / KUBESPRAY
         shutil.copytree(kubespray, copy)
         plays = copy / "playbooks" / "cluster.yml"
-        # The same file, cut off: everything before is Kubespray's own.
+        # Truncate the playbook, leaving the earlier plays unchanged.
         before, cut, _rest = plays.read_text(encoding="utf-8").partition(f"- name: {NEXT_PLAY}\n")
         assert cut, f"{plays} has no play {NEXT_PLAY!r} any more"
         if not whole:
             plays.write_text(before, encoding="utf-8")
-        # For all settings alike: those of init find the hosts' keys by themselves.
+        # Give all settings the lab's SSH variables, because only init's ansible.cfg finds the host keys by itself.
         login = yaml.safe_load((cluster.state / "vars.yml").read_text(encoding="utf-8"))
         file = cluster.directory / "group_vars" / "k8s_cluster" / "z-login.yml"
         file.write_text(yaml.safe_dump(login), encoding="utf-8")
 
     def versions(self) -> tuple[str, str]:
-        """Of the ansible-core and the Kubespray that run."""
+        """Return the versions of ansible-core and Kubespray in use."""
         core = subprocess.run(
             ["python", "-c", "from ansible.release import __version__; print(__version__)"],
             env=self.environment, capture_output=True, text=True, check=True,
@@ -102,7 +102,7 @@ class Bench:
         return core, self._tag() + (" (stand-in)" if _next.stands_in(self.release) else "")
 
     def converge(self) -> None:
-        """Prepare the hosts and run what is measured; a second run of it changes what all later ones change."""
+        """Prepare the hosts and run Kubespray once, so that all measured runs make the same changes."""
         for command in (["k8n.cluster.prepare"], ["-b", PLAYBOOK]):
             cost = self.run("d", command)
             print(
@@ -124,20 +124,21 @@ class Bench:
         return costs
 
     def run(self, settings: str, arguments: Sequence[str]) -> Cost:
-        """Run ansible-playbook with new connections; ends the program where it fails."""
+        """Run ansible-playbook with new connections, and exit if it fails."""
         counted = self.folder / "count.json"
         sockets = self.folder / "cp"
         sockets.mkdir(exist_ok=True)
-        # The copy first: setup puts the whole Kubespray beside this collection.
+        # The truncated copy must come first, because `setup` installs the full Kubespray next to this collection.
         paths = [self.collections, *([self._earlier()] if settings == "e" else []), COLLECTIONS]
         environment = {
             **self.environment,
             "ANSIBLE_CONFIG": str(self._config(settings)),
             "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(map(str, paths)),
             "ANSIBLE_CALLBACK_PLUGINS": str(HERE / "callback"),
-            # Short, and of this cluster only.
+            # A short path that is specific to this cluster.
             "ANSIBLE_SSH_CONTROL_PATH_DIR": str(sockets),
-            # Or the first run of (b) would gather the facts that (d) has from the run before, and leave them in /tmp.
+            # One shared fact cache. Otherwise the first run of (b) would gather facts that (d) has cached, and leave
+            # them in /tmp.
             "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(self.folder / "facts"),
             "K8N_COUNT": str(counted),
         }
@@ -167,7 +168,7 @@ class Bench:
             )  # fmt: skip
 
     def _earlier(self) -> Path:
-        """A path of collections with this one as it was at EARLIER."""
+        """Return a collections path with this collection at the commit EARLIER."""
         collections, archive = self.folder / "earlier", self.folder / "earlier.zip"
         if not collections.exists():
             subprocess.run(["git", "-C", ROOT, "archive", "-o", archive, EARLIER], check=True)
@@ -175,7 +176,7 @@ class Bench:
         return collections
 
     def _earlier_config(self) -> Path:
-        """The ansible.cfg of init without what it has got since EARLIER; beside it, for its relative paths."""
+        """Write init's ansible.cfg without the settings added since EARLIER, next to it so that relative paths work."""
         config = configparser.ConfigParser(interpolation=None)
         config.read(self._config("d"), encoding="utf-8")
         defaults = config["defaults"]
@@ -203,7 +204,7 @@ class Bench:
         return path
 
     def _kubesprays_own(self) -> str:
-        """The ansible.cfg in Kubespray's repository, which its collection does not have."""
+        """Return the ansible.cfg from Kubespray's repository, since the collection does not include it."""
         version = _next.MASTER if _next.stands_in(self.release) else self._tag()
         done = subprocess.run(
             ["git", "-C", str(_release.REPOSITORY), "show", f"{version}:ansible.cfg"],

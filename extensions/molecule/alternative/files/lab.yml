@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Many variables changed, on guests with faults: a login without sudo, and a host whose sudo takes 20 s.
+# Guests with faults for the scenario with non-default variables: an SSH user without sudo, and a sudo that takes 20 s.
 name: molecule
 hosts:
   - {name: a1, address: 10.91.2.11, faults: [no_sudo, wrong_hostname]}

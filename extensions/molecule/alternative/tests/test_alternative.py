@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""With many variables changed, each of them shows on the host."""
+"""Each non-default variable of the scenario takes effect on the host."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ ADDRESSES = {
 }
 
 
-def test_passwordless_sudo_by_a_drop_in(host: Host) -> None:
+def test_passwordless_sudo_is_granted_by_a_drop_in_file(host: Host) -> None:
     with host.sudo():
         drop_in = host.file("/etc/sudoers.d/90-k8n-server")
         assert (drop_in.user, drop_in.group, drop_in.mode) == ("root", "root", 0o440)

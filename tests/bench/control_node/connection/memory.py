@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Hosts that answer at once and from memory, so that all that a run costs is the control node's work."""
+"""A mock connection that answers instantly from memory, so that a run measures only the control node's work."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ short_description: For tests/bench/control_node
 description: Answers for a host that has nothing to change, with the facts in the file K8N_FACTS.
 """
 
-# What Ansible sends as a module has the module's full name between quotes.
+# An AnsiballZ payload contains the module's full name in quotes.
 _MODULE = re.compile(rb"'ansible(?:\.modules|_collections\.[\w.]+)\.(\w+)'")
 _FOLDER = re.compile(r"echo (ansible-tmp-[\d.-]+)=")
 _COMMAND = {"rc": 0, "stdout": "", "stderr": "", "cmd": "", "start": "", "end": "", "delta": ""}
@@ -50,10 +50,10 @@ class Connection(ConnectionBase):
         return 0, b"", b""
 
     def put_file(self, in_path: str, out_path: str) -> None:
-        """There is nobody to keep it."""
+        """Discard the file."""
 
     def fetch_file(self, in_path: str, out_path: str) -> None:
-        """There is nothing to fetch."""
+        """Do nothing."""
 
     def close(self) -> None:
         self._connected = False

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Counts what became of a run's tasks, and the time of those that every host skipped, into K8N_COUNT."""
+"""Write the counts of task results, and the time spent in tasks that all hosts skipped, to the file $K8N_COUNT."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
     CALLBACK_NAME = "k8n_count"
-    # Found by its folder, so that callbacks_enabled stays what the measured settings say.
+    # Loaded from its directory, so that callbacks_enabled stays as in the measured settings.
     CALLBACK_NEEDS_ENABLED = False
 
     def __init__(self) -> None:
