@@ -27,7 +27,7 @@ from preflight import FLEET, FORKS, OWN_BUDGET, STATE, Cost, addresses, run, wri
 
 RUNNERS = 2
 # The control plane and etcd hosts, which form a separate batch.
-HEADS = ["10.116.1.11", "10.116.1.12", "10.116.1.13"]
+CONTROL_PLANE = ["10.116.1.11", "10.116.1.12", "10.116.1.13"]
 PACKAGES = ("ansible-core", "ansible-runner", "jmespath", "netaddr")
 THERE = "/opt/runner"
 # Replaces ansible-playbook on a runner, and logs each batch's host count, CPU seconds and peak memory.
@@ -107,7 +107,9 @@ def measure(folder: Path, size: int, counts: Sequence[int]) -> bool:
     """Print the table. Return True if all runs had the same findings."""
     hosts, runners = addresses()[:size], addresses()[size:]
     # Use the same forks in all runs, because one check evaluates that setting.
-    write_inventory(folder, hosts, FORKS // RUNNERS, f"control_plane: {HEADS}\netcd: {HEADS}\n")
+    write_inventory(
+        folder, hosts, FORKS // RUNNERS, f"control_plane: {CONTROL_PLANE}\netcd: {CONTROL_PLANE}\n"
+    )
     (folder / ".k8n").mkdir()
     (folder / ".k8n/init.json").write_text("{}")
     # Avoid local paths, which do not exist on the runners.
@@ -140,7 +142,7 @@ def measure(folder: Path, size: int, counts: Sequence[int]) -> bool:
         sys.exit(f"It has not found {', '.join(FOUND - checks)}.")
     is_same, measured = True, []
     for count in counts:
-        most = -(-(size - len(HEADS)) // (count - 1))
+        most = -(-(size - len(CONTROL_PLANE)) // (count - 1))
         play("batches", "-e", f"k8n_batches_dir=batches k8n_batch_size={most}")
         cost = play("run_batches", "-e", json.dumps(machines))
         said = "".join(as_root(each, f"cat {THERE}/costs; rm {THERE}/costs") for each in runners)

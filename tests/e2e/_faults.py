@@ -39,7 +39,7 @@ KEEP = os.environ.get("K8N_KEEP_PROBES")
 _PROBED = re.compile(r"^ok: \[(.+?)\] => (\{.*\})$", re.MULTILINE)
 # Seconds for the cluster to become healthy after a fix. Kubelets and controllers sync every few seconds, and killed
 # containers restart with a growing back-off.
-WELL_WITHIN = 240
+HEALTHY_WITHIN = 240
 FOUND_WITHIN = 60
 # Undoing a fault may need a component, such as the API server, that is still recovering.
 UNDONE_WITHIN = 90
@@ -112,7 +112,7 @@ class Broken:
     def __init__(self, cluster: Cluster, control_plane: str, *workers: str) -> None:
         self.cluster, self.control_plane, self.workers = cluster, control_plane, workers
         # Whether verify has passed since the last injection, and how many seconds to wait for it to pass.
-        self._whole, self._within = False, WELL_WITHIN
+        self._healthy, self._within = False, HEALTHY_WITHIN
 
     def _host(self, fault: Fault, role: str) -> str:
         hosts = {"control_plane": self.control_plane, "worker": self.workers[fault.worker]}
@@ -132,7 +132,7 @@ class Broken:
             list(pool.map(make, faults))
 
     def inject(self, faults: Sequence[Fault]) -> None:
-        self._whole = False
+        self._healthy = False
         self._at_once(faults, "inject", "on_worker")
 
     def _root(self, host: str, script: str, *arguments: str) -> str:
@@ -162,9 +162,9 @@ class Broken:
     def is_whole(self, name: str = "") -> None:
         """Wait until verify passes, unless it just has, so that one fault's leftovers do not affect the next test."""
         deadline = time.monotonic() + self._within
-        while not self._whole:
+        while not self._healthy:
             found = self.verify(name, SETTLES_WITHIN)
-            self._whole = not found
+            self._healthy = not found
             if found and time.monotonic() > deadline:
                 # Let the following tests fail at once instead of waiting for the same problem.
                 self._within = 0
@@ -209,7 +209,7 @@ class Broken:
             cured |= {(each.place, each.check) for each in found}
             found = self._settled(cured)
             if not found:
-                self._whole = True
+                self._healthy = True
                 return
             told = [each for each in found if _is_next(each, cured)]
         raise AssertionError(f"the cures do not help: {found}")
@@ -221,7 +221,7 @@ class Broken:
         # Raise errors only now, after every undo has finished.
         for each in undone:
             each.result()
-        if not self._whole and not all(fault.has("heal") for fault in faults):
+        if not self._healthy and not all(fault.has("heal") for fault in faults):
             self.cure([], self.verify())
 
     def _undo(self, fault: Fault) -> None:
@@ -256,7 +256,7 @@ class Broken:
 
     def _settled(self, cured: Collection[tuple[str, str]]) -> list[Problem]:
         """Run verify until it passes, reports a new problem with a fix, or times out. Return its findings."""
-        deadline = time.monotonic() + WELL_WITHIN
+        deadline = time.monotonic() + HEALTHY_WITHIN
         while True:
             found = self.verify(wait=SETTLES_WITHIN)
             is_next = any(_is_next(each, cured) for each in found)

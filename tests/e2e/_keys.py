@@ -14,12 +14,16 @@ from _cluster import ETCDCTL, Cluster
 from _kubernetes import kubectl
 
 # Keys that expire on their own.
-_PASSING = ("/registry/events/", "/registry/masterleases/", "/registry/certificatesigningrequests/")
+_EXPIRING = (
+    "/registry/events/",
+    "/registry/masterleases/",
+    "/registry/certificatesigningrequests/",
+)
 
 
 def _keys(cluster: Cluster, host: str, passing: tuple[str, ...]) -> set[str]:
     said = cluster.said(host, f"{ETCDCTL} get '' --from-key --keys-only")
-    return {key for key in said.split() if not key.startswith((*_PASSING, *passing))}
+    return {key for key in said.split() if not key.startswith((*_EXPIRING, *passing))}
 
 
 @contextmanager

@@ -74,12 +74,12 @@ def test_task_results_are_the_same_with_and_without_the_speed_ups(plain: Ran, fi
     well(plain)
     # A speed-up prints this warning if it disables itself on an unsupported ansible-core.
     assert "does not support ansible-core" not in first.output
-    with_them, without = came_to(first), came_to(plain)
+    with_them, without = outcomes(first), outcomes(plain)
     assert (with_them - without, without - with_them) == ({}, {})
     assert with_them.total() > 1500
 
 
-def came_to(ran: Ran) -> Counter[tuple[object, ...]]:
+def outcomes(ran: Ran) -> Counter[tuple[object, ...]]:
     """Count the task results by task, host and outcome, ignoring where the collections are installed."""
     return Counter(
         (each.place.rpartition("/ansible_collections/")[2], each.task, each.host, each.state, each.changed)

@@ -25,7 +25,7 @@ from cures.scene import Scene
 SCENES = {**config.SCENES, **load.SCENES, **inventory.SCENES, **settings.SCENES}
 
 # Checks that are covered by the dedicated tests below instead of by a scenario.
-OF_KUBESPRAY = {
+KUBESPRAY_CHECKS = {
     "kubespray_missing", "kubespray_unreadable", "library_missing", "library_version", "collection_missing",
     "collection_version",
 }  # fmt: skip
@@ -46,7 +46,7 @@ NOT_SHOWN = {
 
 def test_every_check_has_a_tested_fix_or_a_listed_exemption() -> None:
     scenes = [*SCENES.values(), load.LITTLE_MEMORY]
-    cured = {check for scene in scenes for way in scene.ways for check in way} | OF_KUBESPRAY
+    cured = {check for scene in scenes for way in scene.ways for check in way} | KUBESPRAY_CHECKS
     assert cured & NOT_SHOWN.keys() == set()
     assert cured | NOT_SHOWN.keys() == CHECKS
 

@@ -174,7 +174,7 @@ def quiet(session):
 """
 
 
-def nox_says(folder: Path) -> str:
+def nox_output(folder: Path) -> str:
     (folder / "noxfile.py").write_text(NOXFILE.format(sessions=str(ROOT / "tests" / "sessions")))
     # Unset K8N_NOT_RUN, so that the skips are not added to the summary of the nox that runs this test.
     ran = run("env", "-u", "K8N_NOT_RUN", sys.executable, "-m", "nox", "-s", "outer", cwd=folder)
@@ -200,7 +200,7 @@ def test_summary_lists_skipped_tests_with_their_reasons(tmp_path: Path) -> None:
         f"--junit-xml={report}",
     )
     assert run(*pytest_of_it, "test_it.py", cwd=tmp_path).code == 0
-    before, _title, last_lines = nox_says(tmp_path).partition("\nNOT RUN:\n")
+    before, _title, last_lines = nox_output(tmp_path).partition("\nNOT RUN:\n")
     assert "Session outer was successful" in before
     assert last_lines == (
         "- 1 of integration: slow\n- 3 of integration: no such thing. To get it: make it\n"
@@ -209,4 +209,4 @@ def test_summary_lists_skipped_tests_with_their_reasons(tmp_path: Path) -> None:
 
 
 def test_session_without_a_junit_report_prints_no_summary(tmp_path: Path) -> None:
-    assert "NOT RUN" not in nox_says(tmp_path)
+    assert "NOT RUN" not in nox_output(tmp_path)

@@ -22,7 +22,7 @@ from ansible.vars.hostvars import HostVars
 
 _PREFIX = "ansible_"
 # Facts that Ansible itself stores: the discovered Python, and which facts it has gathered.
-_ANSIBLES = ("discovered_interpreter_", "module_setup", "gather_subset")
+_INTERNAL_FACTS = ("discovered_interpreter_", "module_setup", "gather_subset")
 
 
 class _AnsibleFacts:
@@ -111,4 +111,4 @@ def _facts(cache: Any, host: str) -> Mapping[str, Any]:
 
 
 def _is_foreign(name: object) -> bool:
-    return not str(name).startswith((_PREFIX, *_ANSIBLES))
+    return not str(name).startswith((_PREFIX, *_INTERNAL_FACTS))

@@ -32,7 +32,7 @@ _MOST_BYTES = 2**30
 _LONGEST = timedelta(days=1)
 _TIME = "%Y-%m-%dT%H:%M:%SZ"
 # Keys that Ansible, not the host, adds to a registered result. Since 2.19, some are not JSON-serializable.
-_ANSIBLES = {"invocation", "ansible_facts", "warnings", "deprecations", "exception"}
+_ANSIBLE_KEYS = {"invocation", "ansible_facts", "warnings", "deprecations", "exception"}
 # Checks that need the data of all hosts, even if they are reported per host.
 _OF_ALL = {check.id for check in REGISTRY.values() if check.place != HOST} | {
     check.id for check in kept.HOST_CHECKS
@@ -99,7 +99,7 @@ def text(started: str, ended: datetime, hosts: Mapping[str, Said]) -> str:
 
 
 def _own(result: Mapping[str, Any]) -> dict[str, Any]:
-    return {name: value for name, value in result.items() if name not in _ANSIBLES}
+    return {name: value for name, value in result.items() if name not in _ANSIBLE_KEYS}
 
 
 def read(directory: Path, names: Collection[str], now: datetime) -> Batch | None:

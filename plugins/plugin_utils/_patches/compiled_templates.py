@@ -69,10 +69,10 @@ def _is_constant(node: nodes.Node) -> bool:
     """Return True if Jinja2 may evaluate the expression at compile time. Errs towards True."""
     if isinstance(node, nodes.Name):
         return False
-    return all(_is_constant(part) for part in _enough(node))
+    return all(_is_constant(part) for part in _required_parts(node))
 
 
-def _enough(node: nodes.Node) -> Iterable[nodes.Node]:
+def _required_parts(node: nodes.Node) -> Iterable[nodes.Node]:
     """Return the subexpressions that must be constant for Jinja2 to fold this expression."""
     if isinstance(node, (nodes.And, nodes.Or)):
         return (node.left,)

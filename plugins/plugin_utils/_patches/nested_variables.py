@@ -31,11 +31,11 @@ _PURE = frozenset({
 
 @dataclass
 class _Reading:
-    """The values cached in one reading. `doubts` counts uses of anything that may vary, such as a lookup."""
+    """The values cached in one reading. `impure_uses` counts uses of anything that may vary, such as a lookup."""
 
     variables: object
     values: dict[str, Any] = field(default_factory=dict)
-    doubts: int = 0
+    impure_uses: int = 0
 
 
 # A ContextVar, because Ansible's results thread also evaluates templates.
@@ -83,14 +83,14 @@ def _once(evaluate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
         is_same = variables is reading.variables and name not in of_template
         if is_same and name in reading.values:
             return _copy(reading.values[name])
-        before = reading.doubts
+        before = reading.impure_uses
         value = evaluate(self, name)
         if name not in variables and name not in of_template:
             if name == "lookup":
                 return partial(_look_up, reading, value)
             # The name is a global function, such as query() or now().
-            reading.doubts += 1
-        elif is_same and reading.doubts == before:
+            reading.impure_uses += 1
+        elif is_same and reading.impure_uses == before:
             with suppress(TypeError):
                 reading.values[name] = _copy(value)
         return value
@@ -104,7 +104,7 @@ def _look_up(reading: _Reading, lookup: Callable[..., Any], /, *given: Any, **op
     The exception is lookup('vars', ...), which `downloads` uses: it is as cacheable as the variable that it reads.
     """
     if given[:1] != ("vars",):
-        reading.doubts += 1
+        reading.impure_uses += 1
     return lookup(*given, **options)
 
 
@@ -112,7 +112,7 @@ def _noted(find: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
     def plugin(self: Any, name: str) -> Any:
         found = find(self, name)
         if (reading := _reading.get()) and not _is_pure(self._pluginloader, name):
-            reading.doubts += 1
+            reading.impure_uses += 1
         return found
 
     return plugin

@@ -62,7 +62,7 @@ def enable() -> None:
     environment.compile_expression = _expressions_once(environment.compile_expression, context)
     environment.compile = _templates_once(environment.compile, context)
     layers = _jinja_bits._flatten_and_lazify_vars
-    _jinja_bits._flatten_and_lazify_vars = _as_asked(layers, _lazy_containers)
+    _jinja_bits._flatten_and_lazify_vars = _with_lazy_variables(layers, _lazy_containers)
     _stack.caller_frame = _caller_frame
     # Like a plain str, a tagged string is immutable, so it needs no copy.
     _AnsibleTaggedStr.__deepcopy__ = lambda self, memo: self
@@ -124,7 +124,7 @@ def _key(environment: Environment, text: str, context: Any, *, is_expression: bo
     return key_of(environment, text, is_expression, compiling and compiling.escape_backslashes)
 
 
-class _Asked(Mapping[str, Any]):
+class _LazyVariables(Mapping[str, Any]):
     """The variables for one template, each wrapped only when the template reads it.
 
     Touching all variables makes a forked worker copy every memory page that holds one, which costs more than a skipped
@@ -150,16 +150,16 @@ class _Asked(Mapping[str, Any]):
         return len(self._variables)
 
 
-def _as_asked(layers: Callable[..., Any], containers: Any) -> Callable[..., Any]:
-    def layers_as_asked(mapping: Mapping[str, Any]) -> Iterable[Mapping[str, Any]]:
+def _with_lazy_variables(layers: Callable[..., Any], containers: Any) -> Callable[..., Any]:
+    def lazy_layers(mapping: Mapping[str, Any]) -> Iterable[Mapping[str, Any]]:
         # Already wrapped: these are the variables of a template that includes or imports another.
-        if isinstance(mapping, _Asked):
+        if isinstance(mapping, _LazyVariables):
             return (mapping,)
         # Only a plain dict, not one of Ansible's subclasses.
         if mapping.__class__ is dict and len(mapping) >= _MANY:
             wrapped = containers._AnsibleLazyTemplateMixin._try_create({})
-            return (_Asked(mapping, wrapped, containers._LazyValue),)
+            return (_LazyVariables(mapping, wrapped, containers._LazyValue),)
         found: Iterable[Mapping[str, Any]] = layers(mapping)
         return found
 
-    return layers_as_asked
+    return lazy_layers

@@ -15,12 +15,12 @@ from functools import lru_cache
 from pathlib import Path
 
 # The current and the former name of the role that all of Kubespray's plays start with.
-_ITS_ROLES = ("kubespray_defaults", "kubespray-defaults")
+_DEFAULTS_ROLES = ("kubespray_defaults", "kubespray-defaults")
 # Kubespray's debug tasks mostly dump variables, since it reports errors with assertions. Show only messages with these
 # words.
-_SPEAKS = re.compile(r"\b(?:warn|deprecat|fail|error)", re.I)
+_IMPORTANT = re.compile(r"\b(?:warn|deprecat|fail|error)", re.I)
 _WARNING = re.compile(r"\[WARNING\]: ?")
-_OF_ANYBODY = re.compile(
+_HARMLESS_ANYWHERE = re.compile(
     # Groups that Kubespray's plays name, and that an inventory need not have.
     r"Could not match supplied host pattern, ignoring: (?:bastion|calico_rr|_kubespray_\w+)\b"
     # Kubespray uses the variable `serial` for the size of an upgrade wave.
@@ -28,7 +28,7 @@ _OF_ANYBODY = re.compile(
     # Harmless: Ansible has created the directory itself.
     r"|Module remote_tmp \S+ did not exist and was created "
 )
-_OF_KUBESPRAY = re.compile(
+_HARMLESS_IN_KUBESPRAY = re.compile(
     # Kubespray searches directories that not every host has.
     r"Skipped '[^']*' path due to this access issue: '[^']*' is not a directory"
     # Kubespray sets the proxy environment even for raw tasks, which do not need it.
@@ -41,16 +41,16 @@ def of_kubespray(task_path: str) -> bool:
     """Return True if the task at FILE:LINE belongs to Kubespray, whether installed or in a checkout."""
     for folder in Path(task_path).parents:
         if folder.name == "roles":
-            return any((folder / role).is_dir() for role in _ITS_ROLES)
+            return any((folder / role).is_dir() for role in _DEFAULTS_ROLES)
         if folder.name == "playbooks" and (folder.parent / "roles").is_dir():
-            return any((folder.parent / "roles" / role).is_dir() for role in _ITS_ROLES)
+            return any((folder.parent / "roles" / role).is_dir() for role in _DEFAULTS_ROLES)
     return False
 
 
 def message(task_path: str, lines: Sequence[str]) -> bool:
     """Return True if a debug task's message should go only to the log."""
     text = " ".join(lines).strip()
-    return of_kubespray(task_path) and not (" " in text and _SPEAKS.search(text))
+    return of_kubespray(task_path) and not (" " in text and _IMPORTANT.search(text))
 
 
 def warning(text: str, task_path: str) -> bool:
@@ -58,4 +58,7 @@ def warning(text: str, task_path: str) -> bool:
     if not _WARNING.match(text.lstrip()):
         return False
     said = _WARNING.sub("", " ".join(text.split()), count=1)
-    return bool(_OF_ANYBODY.match(said) or (_OF_KUBESPRAY.match(said) and of_kubespray(task_path)))
+    return bool(
+        _HARMLESS_ANYWHERE.match(said)
+        or (_HARMLESS_IN_KUBESPRAY.match(said) and of_kubespray(task_path))
+    )

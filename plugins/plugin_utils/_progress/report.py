@@ -17,7 +17,7 @@ from . import failure, quiet
 from .failure import Failure
 
 # Keys of a debug task's result that are not part of its message.
-_NOT_SAID = frozenset(("changed", "invocation", "warnings", "deprecations", "item", "failed"))
+_METADATA_KEYS = frozenset(("changed", "invocation", "warnings", "deprecations", "item", "failed"))
 Say = Callable[[str, str], None]
 
 
@@ -119,7 +119,7 @@ class Report:
         values = {
             key: value
             for key, value in result._result.items()
-            if key not in _NOT_SAID and not key.startswith(("_", "ansible_"))
+            if key not in _METADATA_KEYS and not key.startswith(("_", "ansible_"))
         }
         lines = failure.said(values if "msg" in values else {"msg": values})
         if quiet.message(result._task.get_path() or "", lines):

@@ -21,7 +21,7 @@ from .._text.words import some
 from .causes.components import NODES_READY
 
 # Actions that leave state behind, on which a later task of the same run may depend.
-_LEAVES = frozenset(
+_STATEFUL_ACTIONS = frozenset(
     (
         "set_fact", "include_vars", "include_tasks", "include_role", "add_host", "group_by", "set_stats", "setup",
         "gather_facts",
@@ -52,7 +52,9 @@ class Step:
 def step(task: Any) -> Step:
     """Analyze an Ansible task without running it."""
     source = str(task.get_ds())
-    leaves = task.action.rsplit(".", 1)[-1] in _LEAVES or bool(task.register or task.notify)
+    leaves = task.action.rsplit(".", 1)[-1] in _STATEFUL_ACTIONS or bool(
+        task.register or task.notify
+    )
     # Assume the worst for a task in a role, whose defaults, handlers and dependencies are not visible here.
     return Step(
         name=task.get_name(),

@@ -105,8 +105,8 @@ class Run:
         self._key = ""
         self._starts: list[tuple[str, float]] = []
         self._first_failed = ""
-        self._unsaid_play = ""
-        self._well = False
+        self._unannounced_play = ""
+        self._succeeded = False
         self._summary = ""
         self._task_path = ""
         self._first_attempt = 0
@@ -133,7 +133,7 @@ class Run:
         journal.take_cause()
         self.count.play_started(play._uuid)
         self.state.play_started(masked(play.get_name().strip()))
-        self._unsaid_play = self.state.play
+        self._unannounced_play = self.state.play
         if not self._key:
             hosts = play.get_variable_manager().get_vars(play=play)["groups"].get("all", [])
             if hosts and (
@@ -168,13 +168,13 @@ class Run:
             self._estimate.task_started(key, elapsed)
         if task.action in _PARENTS:
             self._family.before_children(self.state, self.count)
-        if self._unsaid_play and self._say_play:
+        if self._unannounced_play and self._say_play:
             # Announce a play only at its first task, so that plays without hosts are not shown.
             self._say_play(
-                f"PLAY {self.count.play} of {self.count.plays}: {self._unsaid_play}  "
+                f"PLAY {self.count.play} of {self.count.plays}: {self._unannounced_play}  "
                 f"{line.position(self.count)}  {line.times(self.state, None)}"
             )
-        self._unsaid_play = ""
+        self._unannounced_play = ""
 
     def says_nothing(self, text: str) -> bool:
         """Return True if this output of Ansible should go only to the log."""
@@ -287,24 +287,26 @@ class Run:
             failed = {host for host in stats.processed if stats.summarize(host)["failures"]}
             state.failed = {host: state.failed.get(host, "?") for host in sorted(failed)}
         wrong = sorted(state.failed.keys() | state.unreachable.keys())
-        self._well = stats is not None and not wrong
+        self._succeeded = stats is not None and not wrong
         self._family.end(state, self.count, self._summary)
         state.cause = with_options(state.cause)
         resume_lines = (
-            [] if self._well else with_options(self._advice).splitlines() or self._resume(wrong)
+            []
+            if self._succeeded
+            else with_options(self._advice).splitlines() or self._resume(wrong)
         )
         news = notice.of(self._directory) if self._directory else notice.Notice()
         lines = summary.closing(
             state,
             self.count,
             self._family.log,
-            resume_lines if self._well else self._with_notice(resume_lines, news),
+            resume_lines if self._succeeded else self._with_notice(resume_lines, news),
             interrupted=stats is None,
             check=self._call.check,
             recent=recent,
             columns=self._columns,
         )
-        after = filter(None, (with_options(self._summary), news.text)) if self._well else ()
+        after = filter(None, (with_options(self._summary), news.text)) if self._succeeded else ()
         return [*lines, *((f"\n{text}", "plain") for text in after)]
 
     def _with_notice(self, advice: list[str], news: notice.Notice) -> list[str]:
@@ -320,7 +322,7 @@ class Run:
 
     def keep(self) -> None:
         """Save the timings of a successful run. Raises StateError if they cannot be written."""
-        if self._well and self._logs and self._starts:
+        if self._succeeded and self._logs and self._starts:
             run = timings.Run(self.state.elapsed, self.count.more, self._starts)
             timings.save(self._logs, self._key, run)
 

@@ -31,7 +31,7 @@ CONFIG = "ansible.cfg"
 IDENT = "batch"
 _REPORTS = f"../artifacts/{IDENT}"
 # Not sent: the cluster's credentials, which no batch needs, and directories that are large or machine-specific.
-_STAYS = (".git", ".k8n", "artifacts", "credentials", "logs", "reports")
+_EXCLUDED = (".git", ".k8n", "artifacts", "credentials", "logs", "reports")
 _VARIABLES = {"group_vars", "host_vars"}
 _NO_CODE = shutil.ignore_patterns(".*", "__pycache__", "changelogs", "contrib", "docs", "tests")
 
@@ -80,7 +80,7 @@ def write(
     `here` is the cluster directory. From its subdirectory `batches`, only `files` are copied.
     """
     project = root / "project"
-    stays = shutil.ignore_patterns(*_STAYS, batches.name)
+    stays = shutil.ignore_patterns(*_EXCLUDED, batches.name)
 
     def ignored(folder: str, names: list[str]) -> set[str]:
         # Copy everything in group_vars and host_vars, where a group or host may have an excluded name.

@@ -60,7 +60,7 @@ _LOST = {
     b"None": f"{PROGRAM} was killed on the runner",
 }
 _TELL_SECONDS = 30
-_MOST_SAID = 2000
+_MAX_STDERR_BYTES = 2000
 
 
 class Job(NamedTuple):
@@ -295,7 +295,7 @@ def send(
         except OSError as exc:
             why = str(exc)
         errors.seek(0)
-        said = errors.read()[-_MOST_SAID:].decode("utf-8", "replace").split("\n")
+        said = errors.read()[-_MAX_STDERR_BYTES:].decode("utf-8", "replace").split("\n")
     last = next((line.strip() for line in reversed(said) if line.strip()), why)
     return Received({}, give_up.why if give_up and give_up.why else last)
 
