@@ -75,7 +75,7 @@ class Agent:
     async def greet(
         self, source: bytes, first: Mapping[str, Any], timeout: float
     ) -> answers.Greeting:
-        """Send the agent's source and its first command, whose token the greeting has."""
+        """Send the agent's source code and first command, and wait for the greeting that echoes the token."""
         try:
             return await asyncio.wait_for(self._greet(source, first), timeout)
         except asyncio.TimeoutError as exc:
@@ -102,7 +102,7 @@ class Agent:
         raise AgentError(f"the network test agent did not start: {answers.shown(said)}")
 
     async def ask(self, command: Mapping[str, Any], timeout: float) -> Mapping[str, Any]:
-        """Give one command and wait for its answer."""
+        """Send one command and return the response."""
         try:
             return await asyncio.wait_for(self._ask(command), timeout)
         except asyncio.TimeoutError as exc:
@@ -125,7 +125,7 @@ class Agent:
             await asyncio.get_running_loop().sock_sendall(self._input, data)
 
     async def _line(self) -> bytes:
-        """The next line; empty at the end."""
+        """Return the next line, or b"" at end of file."""
         try:
             return await self._reader.readline()
         except ValueError as exc:
@@ -141,7 +141,7 @@ class Agent:
 
 
 async def end(agents: Iterable[Agent]) -> None:
-    """Close agents and wait until nothing of them is left on this machine."""
+    """Close the agents and wait for their ssh processes to exit, killing those that take too long."""
     processes = []
     for agent in agents:
         agent.close()

@@ -104,7 +104,10 @@ def _sort(mapping: dict[Pair, Any]) -> None:
 
 
 async def _unless_orphaned(work: Coroutine[Any, Any, None]) -> None:
-    """Do it, and give up once ansible-playbook has been killed: its worker is not, and the hosts still listen."""
+    """Run `work`, and cancel it if ansible-playbook is killed.
+
+    This worker process would otherwise survive its parent and keep the agents listening on the hosts.
+    """
     parent = os.getppid()
     task = asyncio.ensure_future(work)
     while not task.done():
@@ -125,7 +128,7 @@ class _Run:
         self._spares: dict[str, answers.Listening] = {}
 
     async def all(self) -> None:
-        """The whole phase."""
+        """Run the whole measurement, one batch of workers at a time."""
         self._starts = asyncio.Semaphore(_STARTS)
         hubs = [name for name, peer in self.found.peers.items() if peer.is_hub]
         workers = [name for name, peer in self.found.peers.items() if not peer.is_hub]
@@ -151,7 +154,7 @@ class _Run:
         return [name for name in names if name in self.found.addresses and name not in lost]
 
     async def _start(self, name: str) -> None:
-        """From nothing to listeners on the host, with its clock on the way."""
+        """Start the host's agent, read its clock and open its listeners, or record the host as lost."""
         async with self._starts:
             with _recording_loss(self.found.lost, name):
                 try:
@@ -193,7 +196,7 @@ class _Run:
         return Exchange(wall, wall + time.monotonic() - started, answer)
 
     async def _probe(self, pairs: Iterable[Pair]) -> None:
-        """Let each source of these pairs try all of its targets."""
+        """Have the source of each pair probe all of its targets."""
         targets: dict[str, list[str]] = {}
         alive = set(self._alive(self.found.addresses))
         for source, target in dict.fromkeys(pairs):
