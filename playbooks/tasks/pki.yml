@@ -6,7 +6,7 @@
 # facts in the results from being assigned to that member.
 
 - name: Fetch the Kubernetes CAs and keys if available
-  ignore_errors: true  # noqa: ignore-errors # a snapshot is needed most when the control plane is ill
+  ignore_errors: true  # noqa: ignore-errors # a snapshot is needed most when the control plane is unhealthy
   ignore_unreachable: true
   block:
     - name: Find the control plane hosts that have the keys
