@@ -96,7 +96,7 @@ class ActionModule(CheckAction):
         self, options: dict[str, Any], variables: dict[str, Any]
     ) -> tuple[dict[str, Any], list[Problem]]:
         try:
-            wishes = levels.read(options["checks"], options["thresholds"])
+            overrides = levels.read(options["checks"], options["thresholds"])
             settings = registered.result(options["settings"], variables)
         except levels.LevelsError as exc:
             raise self._refused("; ".join(exc.mistakes)) from exc
@@ -104,7 +104,7 @@ class ActionModule(CheckAction):
             raise self._refused(f"settings {exc}.") from exc
         for name, (check, option) in THRESHOLDS.items():
             if options[check][option] is None:
-                options[check][option] = wishes.thresholds[name]
+                options[check][option] = overrides.thresholds[name]
         # Use only inventory variables, so that the host's facts cannot override them.
         own = self.host_variables(without_facts.of_task(variables))
         hostname = options["hostname"]
@@ -116,10 +116,10 @@ class ActionModule(CheckAction):
             roles.of_host(own.get("group_names", ()), self.value(variables, roles.DEPLOYMENT)),
             {**self._addresses(variables), **self._own_settings(variables, own)},
             settings,
-            wishes.thresholds,
+            overrides.thresholds,
         )
         values: dict[str, Any] = dict.fromkeys(_VALUES)
-        off = {name for name, level in wishes.levels.items() if level == levels.OFF}
+        off = {name for name, level in overrides.levels.items() if level == levels.OFF}
         method = str(self.value(variables, "ansible_become_method") or self._task.become_method)
         if is_sudo(method):
             found, problems = self._look(options, variables, judge.wants(host, off))
@@ -135,7 +135,7 @@ class ActionModule(CheckAction):
         values.update(_summary(answer))
         judged = access.judge(values, problems, hostname["renamed"], is_sudo(method))
         judged.join(judge.judge(answer, host))
-        said = levels.apply(judged, wishes.levels).as_result()
+        said = levels.apply(judged, overrides.levels).as_result()
         problems = said.pop("problems")
         return {**values, **said}, problems
 

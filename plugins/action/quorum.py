@@ -63,14 +63,14 @@ class ActionModule(ControllerAction):
         paste = _quorum.line(option, best.members) if best else None
         by_list = str(hostvars[members[0]].get("inventory_file") or "").endswith(SUFFIXES)
         group = roles.CONTROL_PLANE if by_kubeadm else roles.ETCD
-        cure = (
+        advice = (
             _quorum_check.placed(option, best.members, None if by_list else group) if best else None
         )
         # The pin applies only to the inventory's members, not to those given as an argument.
         pin = None if arguments["members"] else hostvars[members[0]].get("k8n_etcd_pin")
         judged = Judged().add(
             OF_QUORUM,
-            _quorum_check.check(quorum, best, cure, explained is not None, wrong, pin, by_list),
+            _quorum_check.check(quorum, best, advice, explained is not None, wrong, pin, by_list),
         )
         say(_quorum_check.summary(quorum, explained))
         if by_kubeadm and not arguments["members"]:

@@ -33,7 +33,7 @@ _LOOKUP_SECONDS = 5.0
 
 # Maps substrings of sudo and sudo-rs errors (C locale) to a status and a reason. The first match wins, because after a
 # wrong password sudo also complains that no second one was given.
-_SAYINGS = {
+_KNOWN_ERRORS = {
     "must have a tty": ("requires_tty", "sudo requires a terminal"),
     "not in the sudoers file": ("not_permitted", "the user is not in the sudoers file"),
     "I'm afraid I can't do that": ("not_permitted", "the user is not in the sudoers file"),
@@ -54,9 +54,9 @@ PROMPT_UNKNOWN = "prompt_unknown"
 # All possible statuses, and the reasons that this module words itself.
 STATUSES = frozenset(
     {"root", "passwordless", "password_ok", PROMPT_UNKNOWN, "timed_out", "sudo_missing"}
-    | {status for status, _meaning in _SAYINGS.values()}
+    | {status for status, _meaning in _KNOWN_ERRORS.values()}
 )
-REASONS = frozenset(meaning for _status, meaning in _SAYINGS.values())
+REASONS = frozenset(meaning for _status, meaning in _KNOWN_ERRORS.values())
 _RESOLVE_COMPLAINT = "unable to resolve host"
 
 
@@ -117,7 +117,7 @@ def classify(attempt: Attempt) -> tuple[str, str]:
         return "timed_out", ""
     if attempt.returncode == 0:
         return "ok", ""
-    for saying, meaning in _SAYINGS.items():
+    for saying, meaning in _KNOWN_ERRORS.items():
         if saying in attempt.text:
             return meaning
     # An unrecognized error: use sudo's last line as the reason.

@@ -30,7 +30,7 @@ from ._checks.host import measured
 from ._checks.outcome import outcome, pasteable
 from ._controller_action import say
 from ._ssh import latency as _latency
-from ._ssh.become import Secret, knows_wrapped_prompt, sudo_way
+from ._ssh.become import Secret, knows_wrapped_prompt, sudo_settings
 from ._ssh.connection import ShellError, measure, through_channel, timeouts_of
 from ._ssh.module_result import cleaned
 from ._text.outside import show
@@ -196,7 +196,7 @@ class CheckAction(ActionBase):
         variables = self.host_variables(variables)
         template = self._templar.copy_with_new_env(available_variables=variables).template
         method = variables.get("ansible_become_method")
-        way = sudo_way(
+        way = sudo_settings(
             active=self._become,
             method=str(template(method) if method else self._task.become_method),
             prompted=self._play_context.become_pass,

@@ -223,7 +223,7 @@ def _facts(given: Any) -> None:
             shown(ascii(mistake))
         quorum.zone_of(given)
         probe = {"host": given, "python": given, "sudo": given}
-        with contextlib.suppress(targets.NoWayError):
+        with contextlib.suppress(targets.AgentUnavailableError):
             targets.peer("n1", probe, frozenset(), given, [], _connect)
 
 

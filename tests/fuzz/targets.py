@@ -26,10 +26,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     directory,
     host_keys,
+    inventory_options,
     nodes,
     record,
     source,
-    wishes,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.mistakes import InitError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
@@ -133,8 +133,10 @@ def _init_nodes(given: Any) -> None:
 
 def _init_wishes(given: Any) -> None:
     values = given if isinstance(given, dict) else {"zones": given}
-    wished = wishes.given({name: values.get(name) for name in wishes.VARIABLES})
-    nodes.cluster(["10.1.1.1-5"], _DEFAULTS, wishes.options(wished))
+    wished = inventory_options.given(
+        {name: values.get(name) for name in inventory_options.VARIABLES}
+    )
+    nodes.cluster(["10.1.1.1-5"], _DEFAULTS, inventory_options.options(wished))
 
 
 def _waived(given: Any) -> None:
@@ -210,7 +212,7 @@ def _files(given: str) -> None:
         release.record(Path.cwd())
     deployed.read(Path.cwd(), Mistakes())
     timings.load(Path.cwd(), "key")
-    folders.is_at_work(Path.cwd())
+    folders.is_being_installed(Path.cwd())
     with contextlib.suppress(InitError):
         host_keys.given(Path("known_hosts"))
 

@@ -62,8 +62,8 @@
   put: "- {*etcd.answering}"
   tests: [plugins/plugin_utils/_lifecycle/test_members.py]
 - file: plugins/module_utils/_cluster/members.py
-  find: "if why := _ill(etcdctl, member):"
-  put: "if why := _ill(etcdctl, member) and None:"
+  find: "if why := _unhealthy_member(etcdctl, member):"
+  put: "if why := _unhealthy_member(etcdctl, member) and None:"
   tests: [plugins/module_utils/_cluster/test_cluster_members.py]
 - file: plugins/plugin_utils/_checks/settings/kept.py
   find: "if [*planned.get(group, ())] != [*wanted.groups[group]]"
@@ -214,8 +214,8 @@
   put: "if quorum.even:"
   tests: [plugins/plugin_utils/_inventory/test_etcd_quorum.py]
 - file: plugins/plugin_utils/_inventory/roles.py
-  find: "if heads and etcd_by_kubeadm(hostvars[heads[0]]):"
-  put: "if heads:"
+  find: "if control_plane and etcd_by_kubeadm(hostvars[control_plane[0]]):"
+  put: "if control_plane:"
   tests: [plugins/plugin_utils/_inventory/test_roles.py]
 
 # Checks between hosts.
@@ -240,7 +240,7 @@
   put: "values[name] = THRESHOLDS[name]"
   tests: [plugins/plugin_utils/_checks/between_hosts/test_peers_report.py]
 - file: plugins/plugin_utils/_checks/between_hosts/ports.py
-  find: "if (source, name) in measured.results and source not in deaf"
+  find: "if (source, name) in measured.results and source not in isolated_hosts"
   put: "if (source, name) in measured.results"
   tests: [plugins/plugin_utils/_checks/between_hosts/test_peers_ports.py]
 - file: plugins/module_utils/_host/collect.py
@@ -289,7 +289,7 @@
   put: "ours = True"
   tests: [plugins/plugin_utils/_cluster_dir/test_init_make.py]
 - file: plugins/plugin_utils/_kubespray/installation/plan.py
-  find: "return complete, [path for path in rest if not folders.is_at_work(path)]"
+  find: "return complete, [path for path in rest if not folders.is_being_installed(path)]"
   put: "return complete, list(rest)"
   tests: [plugins/plugin_utils/_kubespray/installation/test_installation_plan.py]
 - file: plugins/plugin_utils/_kubespray/installation/plan.py

@@ -20,7 +20,7 @@ from . import components, ownership, restarts
 from .ask import AskError, do, output
 from .loaded import Component
 from .observation import Host, is_rolling, sets_key
-from .waiting import until_well
+from .waiting import wait_until_ok
 
 _WAIT_SECONDS = 300.0
 _ROLLOUT_SECONDS = 1800.0
@@ -33,7 +33,7 @@ def follow_up(host: Host, entry: Mapping[str, str], check_mode: bool) -> bool:
         return _edit(action, target, check_mode)
     if action == "rewrite":
         if not check_mode:
-            until_well(lambda: _rewrite(host, target), _WAIT_SECONDS, AskError)
+            wait_until_ok(lambda: _rewrite(host, target), _WAIT_SECONDS, AskError)
         return True
     if action == "rollout":
         if not check_mode:
@@ -43,7 +43,7 @@ def follow_up(host: Host, entry: Mapping[str, str], check_mode: bool) -> bool:
     if argv and not check_mode:
         do(argv, AskError)
         if action == "recreate":
-            until_well(
+            wait_until_ok(
                 lambda: None if host.get(target) else f"{target} was not recreated",
                 _WAIT_SECONDS,
                 AskError,
@@ -127,7 +127,7 @@ def _wait_for_rollout(host: Host, target: str) -> None:
         return f"the rollout of {target} makes no progress" if progress() == last else None
 
     while (last := progress()) is not None:
-        until_well(is_stuck, _WAIT_SECONDS, AskError)
+        wait_until_ok(is_stuck, _WAIT_SECONDS, AskError)
 
 
 def restart_daemon_sets(host: Host, check_mode: bool) -> list[str]:
@@ -157,11 +157,13 @@ def _restart(host: Host, old: Component) -> None:
     """
     if old.sandbox:
         bin_dir = host.options["bin_dir"]
-        until_well(lambda: _not_removed(f"{bin_dir}/crictl", old.sandbox), _WAIT_SECONDS, AskError)
+        wait_until_ok(
+            lambda: _not_removed(f"{bin_dir}/crictl", old.sandbox), _WAIT_SECONDS, AskError
+        )
     else:
         do(["systemctl", "daemon-reload"], AskError)
         do(["systemctl", "restart", old.name], AskError)
-    until_well(lambda: _not_ready(host, old), _WAIT_SECONDS, AskError)
+    wait_until_ok(lambda: _not_ready(host, old), _WAIT_SECONDS, AskError)
 
 
 def _not_removed(crictl: str, sandbox: str) -> str | None:

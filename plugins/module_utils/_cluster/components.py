@@ -74,7 +74,7 @@ def _component(name: str, manifests: Path, timeout: float) -> dict[str, Any]:
         "name": name,
         "manifest": manifest is not None,
         "error": error,
-        "log": static_pod.last_words(name) if error else None,
+        "log": static_pod.exit_message(name) if error else None,
     }
 
 

@@ -18,8 +18,8 @@ from .._commands import CommandTimeoutError
 from .._host.files import text
 from . import etcd, service
 from .ask import do, failure, output
-from .static_pod import last_words
-from .waiting import until_well
+from .static_pod import exit_message
+from .waiting import wait_until_ok
 
 _ASK_SECONDS = 10.0
 # Under /run, so that the drop-in disappears at reboot and Kubespray's files stay unchanged.
@@ -94,7 +94,7 @@ class StaticPod:
             self._manifest.replace(self._stopped)
         if content:
             time.sleep(_SETTLE_SECONDS)
-        until_well(self._still_running, self._timeout, RecoveryError)
+        wait_until_ok(self._still_running, self._timeout, RecoveryError)
         return bool(content)
 
     def resume(self) -> None:
@@ -104,7 +104,7 @@ class StaticPod:
 
     def start(self) -> None:
         self.resume()
-        until_well(self._not_serving, self._timeout, RecoveryError)
+        wait_until_ok(self._not_serving, self._timeout, RecoveryError)
 
     def start_among(self, peers: Sequence[str]) -> None:
         self.stop()
@@ -120,7 +120,7 @@ class StaticPod:
         hidden.touch(0o600)
         hidden.write_text(_TEMPORARY + content, encoding="utf-8")
         hidden.replace(self._manifest)
-        until_well(self._not_serving, self._timeout, RecoveryError)
+        wait_until_ok(self._not_serving, self._timeout, RecoveryError)
         # Restart with the original manifest: once etcd has data, it ignores both flags. The member is still a learner,
         # so the restart cannot break quorum.
         self.stop()
@@ -139,7 +139,8 @@ class StaticPod:
         tls = etcd.login(etcd.pod_settings(self._places), self._places.certificates) or ()
         error = failure([self._places.etcdctl, *tls, "endpoint", "status"], _ASK_SECONDS)
         return error and (
-            f"the etcd pod is not serving ({last_words('etcd') or 'it has no log'}). Check that the kubelet is running"
+            f"the etcd pod is not serving ({exit_message('etcd') or 'it has no log'}). "
+            "Check that the kubelet is running"
         )
 
 

@@ -92,7 +92,11 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
     if first["version"] is None:
         # Skip the other queries, which would time out in the same way.
         errors = dict.fromkeys(_KEYS, first["errors"]["version"])
-        return {**nothing, "last_words": static_pod.last_words("kube-apiserver"), "errors": errors}
+        return {
+            **nothing,
+            "last_words": static_pod.exit_message("kube-apiserver"),
+            "errors": errors,
+        }
 
     def listed(path: str, keep: Callable[[Any], Any]) -> Callable[[], Any]:
         return lambda: ask_pages(base, path, keep, timeout)

@@ -23,7 +23,7 @@ from .._host.files import assignments, text
 from . import etcd
 from .ask import AskError, ask, do, output
 from .restarts import replace
-from .waiting import api_server_ill, until_well
+from .waiting import api_server_error, wait_until_ok
 
 _ASK_SECONDS = 10.0
 _COMMAND_SECONDS = 120.0
@@ -58,17 +58,17 @@ def remove(member: str, bin_dir: str, timeout: float) -> bool:
     etcdctl = _etcdctl(bin_dir)
     if member not in _others(etcdctl, ""):
         return False
-    if why := _ill(etcdctl, member):
+    if why := _unhealthy_member(etcdctl, member):
         raise MembersError(
             f"{why}, and all remaining members must be healthy before one is removed"
         )
     output([*etcdctl, "member", "remove", member], _COMMAND_SECONDS, "etcdctl", MembersError)
     # If the removed member was the leader, the others must elect a new one.
-    until_well(lambda: _ill(etcdctl, member), timeout, MembersError)
+    wait_until_ok(lambda: _unhealthy_member(etcdctl, member), timeout, MembersError)
     return True
 
 
-def tell(places: Places, is_first: bool, timeout: float) -> bool:
+def update_etcd_servers(places: Places, is_first: bool, timeout: float) -> bool:
     """Set this host's API server to the etcd endpoints in kubeadm-config.yaml. Return whether they changed.
 
     The first control plane host also uploads the configuration to the cluster, where joining hosts read it. `timeout`
@@ -85,11 +85,11 @@ def tell(places: Places, is_first: bool, timeout: float) -> bool:
     if changed:
         pods = _servers(places)
         replace(manifest, _FLAG.sub(lambda found: found.group(1) + members, before))
-        until_well(lambda: _not_restarted(places, pods), timeout, MembersError)
+        wait_until_ok(lambda: _not_restarted(places, pods), timeout, MembersError)
     # Wait even if nothing changed: an earlier run may have timed out here, and the next host's API server restarts
     # after this.
-    until_well(
-        lambda: api_server_ill(places.bin_dir, places.kube_config_dir, before),
+    wait_until_ok(
+        lambda: api_server_error(places.bin_dir, places.kube_config_dir, before),
         timeout,
         MembersError,
     )
@@ -119,7 +119,7 @@ def _others(etcdctl: Sequence[str], but: str) -> dict[str, list[str]]:
     return {each["id"]: each["urls"] for each in said if each["id"] != but}
 
 
-def _ill(etcdctl: Sequence[str], but: str) -> str | None:
+def _unhealthy_member(etcdctl: Sequence[str], but: str) -> str | None:
     """Describe the first unhealthy member other than `but`, or return None if all are healthy."""
     argv = [*etcdctl, "--write-out=json", "endpoint", "health", "--cluster"]
     try:

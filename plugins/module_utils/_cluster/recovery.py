@@ -23,7 +23,7 @@ from .._host.files import assignments, text
 from . import archive, etcd
 from .ask import AskError, ask, failure, output
 from .etcd_process import RecoveryError, Service, StaticPod
-from .waiting import until_well
+from .waiting import wait_until_ok
 
 _ASK_SECONDS = 10.0
 # Revision bump that forces clients that saw a later revision to list again. The value is from etcd's recovery guide.
@@ -316,7 +316,7 @@ class Member:
                 return str(exc)
             return None
 
-        until_well(wrong, self._timeout, RecoveryError)
+        wait_until_ok(wrong, self._timeout, RecoveryError)
 
 
 def _now() -> str:

@@ -20,7 +20,7 @@ from .._host.files import text
 from . import restarts
 from .ask import do
 from .certificates import CLIENT, KUBEADM, KUBELET, dates, maker, of_kubernetes
-from .waiting import api_server_ill, until_well
+from .waiting import api_server_error, wait_until_ok
 
 _DAY_SECONDS = 86400
 # The client credentials in a kubeconfig: the only difference between two copies after one is renewed.
@@ -68,8 +68,8 @@ def renew(places: Places, days: float, timeout: float) -> list[str]:
     # Wait even if nothing changed: an earlier run may have timed out here, and the next host's API server restarts
     # after this.
     if manifest := text(manifests / "kube-apiserver.yaml"):
-        until_well(
-            lambda: api_server_ill(places.bin_dir, places.kube_config_dir, manifest),
+        wait_until_ok(
+            lambda: api_server_error(places.bin_dir, places.kube_config_dir, manifest),
             timeout,
             RenewalError,
         )
@@ -82,7 +82,7 @@ def is_locked_out(places: Places) -> bool:
     return any(each["not_after"] < time.time() for each in ends)
 
 
-def let_in(places: Places, kubeconfig: str) -> None:
+def install_kubelet_certificate(places: Places, kubeconfig: str) -> None:
     """Install this kubeconfig's client certificate and key for the kubelet, and restart it.
 
     Raises RenewalError and OSError.
@@ -131,7 +131,7 @@ def _control_plane(places: Places, before: Mapping[str, int], timeout: float) ->
             login.write_bytes(admin.read_bytes())
         # List the pods only now: a pod that started during the renewal has the old certificates too.
         pods = restarts.pods(places.bin_dir, RenewalError)
-        until_well(
+        wait_until_ok(
             lambda: restarts.not_stopped(places.bin_dir, pods, "the old certificates"),
             timeout,
             RenewalError,
@@ -154,7 +154,7 @@ def _kubelet(places: Places, timeout: float) -> None:
         path.unlink(missing_ok=True)
     _do(["systemctl", "restart", "kubelet"])
     used = (certificate, certificate.with_name("kubelet-server-current.pem"))
-    until_well(
+    wait_until_ok(
         lambda: (
             None if any(map(Path.exists, used)) else f"the kubelet has not created {certificate}"
         ),

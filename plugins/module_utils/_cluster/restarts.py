@@ -17,7 +17,7 @@ from typing import Sequence
 from .._host.control_plane import API_SERVER
 from .._host.files import text
 from .ask import AskError, do
-from .waiting import api_server_ill, until_well
+from .waiting import api_server_error, wait_until_ok
 
 # The name prefixes of the static pods. kube-vip is included because it reads admin.conf only at startup.
 _PODS = "^(kube-apiserver|kube-controller-manager|kube-scheduler|kube-vip|etcd)-"
@@ -70,6 +70,6 @@ def restart(
     `timeout` is in seconds. Raises `error`.
     """
     old = [pod for pod in pods(bin_dir, error) if pod not in keep]
-    until_well(lambda: not_stopped(bin_dir, old, has), timeout, error)
+    wait_until_ok(lambda: not_stopped(bin_dir, old, has), timeout, error)
     manifest = text(Path(kube_config_dir, API_SERVER)) or ""
-    until_well(lambda: api_server_ill(bin_dir, kube_config_dir, manifest), timeout, error)
+    wait_until_ok(lambda: api_server_error(bin_dir, kube_config_dir, manifest), timeout, error)

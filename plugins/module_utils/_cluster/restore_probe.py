@@ -18,7 +18,7 @@ from .._host.files import assignments, text
 from . import etcd, stored_data
 from .ask import AskError, ask, read
 from .recovery import free_bytes
-from .static_pod import last_words
+from .static_pod import exit_message
 
 _ASK_SECONDS = 10.0
 # Messages that bbolt, the WAL and raft log before etcd exits on corrupt data.
@@ -35,12 +35,18 @@ def collect(given: Mapping[str, Any]) -> dict[str, Any]:
     status = _status(places) if found["etcd"] else None
     if given.get("read_data"):
         kubelet = (
-            versions.said_by(f"{given['bin_dir']}/kubelet", _ASK_SECONDS) if found["joined"] else ""
+            versions.version_output(f"{given['bin_dir']}/kubelet", _ASK_SECONDS)
+            if found["joined"]
+            else ""
         )
         found.update(
             kubelet_version=kubelet.partition(" v")[2], data_version="", encrypted_sample=None
         )
-        member = versions.said_by(f"{given['bin_dir']}/etcd", _ASK_SECONDS) if found["etcd"] else ""
+        member = (
+            versions.version_output(f"{given['bin_dir']}/etcd", _ASK_SECONDS)
+            if found["etcd"]
+            else ""
+        )
         found["etcd_version"] = member.rpartition(" ")[2].lstrip("v")
         if found["etcd_data"]:
             found.update(stored_data.collect(installed.etcd_member(given)[2]))
@@ -64,7 +70,7 @@ def _status(places: etcd.Places) -> dict[str, Any] | None:
 def _is_damaged(places: etcd.Places) -> bool:
     """Return whether etcd logged data corruption in its latest start. An earlier start may have had other data."""
     if not Path(places.env).exists():
-        return bool(_DAMAGED.search(last_words("etcd") or ""))
+        return bool(_DAMAGED.search(exit_message("etcd") or ""))
     try:
         start = read(["systemctl", "show", "--value", "-p", "InvocationID", "etcd"], _ASK_SECONDS)
         argv = ["journalctl", f"_SYSTEMD_INVOCATION_ID={start.strip()}", "-o", "cat", "-n", "60"]

@@ -15,7 +15,7 @@ import re
 from typing import Iterable, Iterator
 
 from .._host.files import text
-from .._host.versions import said_by
+from .._host.versions import version_output
 from . import certificates
 
 _PODS = (
@@ -141,4 +141,4 @@ def _versions(bin_dir: str, timeout: float) -> Iterator[tuple[str, str]]:
     for name in _PROGRAMS:
         path = f"{bin_dir}/{name}"
         if os.access(path, os.X_OK):
-            yield name, said_by(path, timeout, retry=True)[:_MAX_TEXT]
+            yield name, version_output(path, timeout, retry=True)[:_MAX_TEXT]

@@ -74,7 +74,7 @@ def save(
         _copy(database(env), snapshot)
     else:
         _do([*etcdctl, "snapshot", "save", str(snapshot)], timeout)
-    keys = (_tried if service else _test_restore_offline)(
+    keys = (_test_restore if service else _test_restore_offline)(
         snapshot, folder / "tried", bin_dir, timeout
     )
     if not keys or keys < before * _LEAST:
@@ -155,7 +155,7 @@ def _count(etcdctl: Sequence[str]) -> int:
     return int(found.group(1))
 
 
-def _tried(snapshot: Path, data: Path, bin_dir: Path, timeout: float) -> int:
+def _test_restore(snapshot: Path, data: Path, bin_dir: Path, timeout: float) -> int:
     """Start a private, temporary etcd from the snapshot, and return its number of keys."""
     tool = bin_dir / "etcdutl"
     restore = str(tool if tool.exists() else bin_dir / "etcdctl")

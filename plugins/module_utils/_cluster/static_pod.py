@@ -17,7 +17,7 @@ _MAX_READ = 65536
 _MAX_TEXT = 300
 
 
-def last_words(name: str, logs: str = "/var/log/pods") -> str | None:
+def exit_message(name: str, logs: str = "/var/log/pods") -> str | None:
     """Return the line of the container's latest log that best explains its exit, or None if there is no log."""
     paths = glob.glob(f"{logs}/kube-system_{name}-*/{name}/*.log")
     newest = sorted(((_changed(path), path) for path in paths), reverse=True)

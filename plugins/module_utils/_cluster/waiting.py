@@ -14,7 +14,7 @@ from typing import Callable
 
 from .._host.control_plane import api_server
 from .ask import do
-from .static_pod import last_words
+from .static_pod import exit_message
 
 _PAUSE_SECONDS = 1.0
 
@@ -23,7 +23,7 @@ class _NoResponseError(Exception):
     """The API server did not respond."""
 
 
-def until_well(wrong: Callable[[], str | None], timeout: float, error: type[Exception]) -> None:
+def wait_until_ok(wrong: Callable[[], str | None], timeout: float, error: type[Exception]) -> None:
     """Poll `wrong` until it returns no error message. After `timeout` seconds, raise `error` with the last one."""
     until = time.monotonic() + timeout
     while why := wrong():
@@ -32,7 +32,7 @@ def until_well(wrong: Callable[[], str | None], timeout: float, error: type[Exce
         time.sleep(_PAUSE_SECONDS)
 
 
-def api_server_ill(bin_dir: str, kube_config_dir: str, manifest: str) -> str | None:
+def api_server_error(bin_dir: str, kube_config_dir: str, manifest: str) -> str | None:
     """Return an error message if the API server in this pod manifest is not ready, otherwise None."""
     server = api_server(manifest)
     argv = [
@@ -43,6 +43,6 @@ def api_server_ill(bin_dir: str, kube_config_dir: str, manifest: str) -> str | N
         do(argv, _NoResponseError)
     except _NoResponseError as exc:
         return (
-            f"the API server does not respond at {server} ({last_words('kube-apiserver') or exc})"
+            f"the API server does not respond at {server} ({exit_message('kube-apiserver') or exc})"
         )
     return None

@@ -19,7 +19,7 @@ from .._commands import CommandTimeoutError, run_read_only, timed_out
 from . import control_plane, storage_settings
 from .files import line, names, text, there
 from .processes import commands
-from .versions import said_by
+from .versions import version_output
 
 # The file by which Kubespray decides that kubeadm has already run on a control plane host.
 _RAN = "var/lib/kubelet/config.yaml"
@@ -146,7 +146,7 @@ def _versions(
         program = _programs(wants, root) / name
         if there(root / file.lstrip("/")) and there(program):
             try:
-                version = _VERSION.search(said_by(program, _COMMAND_SECONDS, retry=True))
+                version = _VERSION.search(version_output(program, _COMMAND_SECONDS, retry=True))
             except CommandTimeoutError as exc:
                 version, timeouts["versions"] = None, str(exc)
             found[name] = version.group() if version else None

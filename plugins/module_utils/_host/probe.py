@@ -57,7 +57,7 @@ def main(request: Mapping[str, Any], program: bytes) -> None:
 
     Raises OSError if there is no temporary space for the modules of later tasks.
     """
-    storage.room_for_modules()
+    storage.check_temp_space()
     sys.stdout.write(json.dumps(probe(request, program)) + "\n")
     sys.stdout.flush()
     # Skip Python's interpreter cleanup, to save time.

@@ -35,7 +35,7 @@ def remote_tmp(path: str) -> dict[str, Any]:
     return {"path": path, "above": above, "writable": os.access(above, os.W_OK | os.X_OK)}
 
 
-def room_for_modules() -> None:
+def check_temp_space() -> None:
     """Raise OSError if no temporary directory has space for an Ansible module. Searches as tempfile does."""
     named = (os.environ.get(name) for name in ("TMPDIR", "TEMP", "TMP"))
     for folder in [*filter(None, named), "/tmp", "/var/tmp", "/usr/tmp", os.getcwd()]:

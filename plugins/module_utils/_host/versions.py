@@ -19,7 +19,7 @@ _TAG = re.compile(r"^ +[^\s-]\S*:([\w.-]+) \\$", re.MULTILINE)
 _SCRIPT_BYTES = 4096
 
 
-def said_by(program: Path | str, seconds: float, retry: bool = False) -> str:
+def version_output(program: Path | str, seconds: float, retry: bool = False) -> str:
     """Return the first line of `--version`, or the image tag of a wrapper script. Empty if there is none.
 
     If `retry` is true, a timeout is retried with a longer limit, and then raises CommandTimeoutError.

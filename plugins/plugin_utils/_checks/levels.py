@@ -32,7 +32,7 @@ class LevelsError(MistakesError):
 
 
 @dataclass(frozen=True)
-class Wishes:
+class Overrides:
     """The user's overrides.
 
     `levels` maps check ids to off, warn or block. `thresholds` has every threshold: the user's value, or the default.
@@ -47,7 +47,7 @@ class Wishes:
         return {name: value for name, value in self.thresholds.items() if value != THRESHOLDS[name]}
 
 
-def read(checks: object, thresholds: object) -> Wishes:
+def read(checks: object, thresholds: object) -> Overrides:
     """Parse the values of k8n_checks and k8n_thresholds; None means unset. Raises LevelsError with all errors."""
     mistakes: list[str] = []
     levels: dict[str, str] = {}
@@ -72,15 +72,15 @@ def read(checks: object, thresholds: object) -> Wishes:
             wanted[name] = number
     if mistakes:
         raise LevelsError(*mistakes)
-    return Wishes(levels, wanted)
+    return Overrides(levels, wanted)
 
 
-def with_waivers(wishes: Wishes, waived: Iterable[str]) -> tuple[dict[str, str], list[str]]:
+def with_waivers(overrides: Overrides, waived: Iterable[str]) -> tuple[dict[str, str], list[str]]:
     """Return the levels with waived checks lowered to warn, and an error for each waived check that is set to block.
 
     Waivers of Kubespray assertions that are not in the registry are ignored.
     """
-    levels, mistakes = dict(wishes.levels), []
+    levels, mistakes = dict(overrides.levels), []
     for check in waived:
         if check in REGISTRY and levels.setdefault(check, WARN) == BLOCK:
             mistakes.append(

@@ -20,7 +20,7 @@ from typing import Any, NamedTuple
 from ansible.utils.display import Display
 
 from .._ansible.settled import Settled
-from .._cluster_dir import directory, wishes
+from .._cluster_dir import directory, inventory_options
 from .._cluster_dir.mistakes import InitError
 from .._cluster_dir.nodes import entries
 from .._inventory import groups, roles
@@ -145,7 +145,7 @@ def _contradiction(
 def _describes(value: object, members: Sequence[str], hostvars: Mapping[str, Any]) -> bool:
     """Return whether `value`, a count or a list of names and addresses, matches the group's members."""
     try:
-        wanted = wishes.options({"etcd": value})["etcd"]
+        wanted = inventory_options.options({"etcd": value})["etcd"]
         if not isinstance(wanted, list):
             return bool(wanted == len(members))
         unnamed = [host for host in members if host not in wanted]

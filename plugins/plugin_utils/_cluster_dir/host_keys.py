@@ -77,7 +77,7 @@ class Found:
     content: str
     added: tuple[tuple[Target, Key], ...]
     # The hosts whose scan returned no key, each with the error.
-    silent: tuple[tuple[Target, str], ...]
+    unanswered: tuple[tuple[Target, str], ...]
     unknown: tuple[Target, ...]
 
 
@@ -168,13 +168,13 @@ def find(
                 known[target] = known[target] + answer
             content = _joined(content, lines)
         added: list[tuple[Target, Key]] = []
-        silent: list[tuple[Target, str]] = []
+        unanswered: list[tuple[Target, str]] = []
         if trust:
             # Scan known hosts too, so that a changed key is reported once here instead of by every later task.
             for target, (scanned, reason) in zip(targets, _scans(targets, command), strict=True):
                 wrong += _differing(target, known[target], scanned)
                 if not scanned:
-                    silent.append((target, reason))
+                    unanswered.append((target, reason))
                 elif not known[target]:
                     added.append((target, min(scanned, key=lambda key: KINDS.index(key.kind))))
     if wrong:
@@ -184,7 +184,7 @@ def find(
     )
     newly = {target for target, _key in added}
     unknown = [target for target in targets if not known[target] and target not in newly]
-    return Found(content, tuple(added), tuple(silent), tuple(unknown))
+    return Found(content, tuple(added), tuple(unanswered), tuple(unknown))
 
 
 def _joined(content: str, lines: Sequence[str]) -> str:

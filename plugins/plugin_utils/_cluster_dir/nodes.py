@@ -23,7 +23,7 @@ from .._inventory.mistakes import IpListError
 from .._inventory.model import Cluster
 from .._text.lines import counted, table
 from .._text.words import some
-from . import node_file, wishes
+from . import inventory_options, node_file
 from .mistakes import InitError
 from .names import is_name
 
@@ -132,7 +132,7 @@ def cluster(
     try:
         return build_cluster(written, defaults, Path.cwd(), even_waived=even_waived)
     except IpListError as exc:
-        raise InitError(*wishes.renamed(exc.mistakes)) from exc
+        raise InitError(*inventory_options.renamed(exc.mistakes)) from exc
 
 
 def jump(variables: Mapping[str, Any]) -> str:

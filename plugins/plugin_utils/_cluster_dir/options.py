@@ -13,11 +13,11 @@ from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from . import nodes, record, wishes
+from . import inventory_options, nodes, record
 from .mistakes import InitError
 
 
-def is_users(inventory: Path, last: record.Record, overwrite: Collection[str]) -> bool:
+def is_user_edited(inventory: Path, last: record.Record, overwrite: Collection[str]) -> bool:
     """Return whether the user has written or edited the inventory, so that init must leave it unchanged."""
     there = inventory.is_file() and nodes.FILE not in overwrite
     return there and not _is_ours(inventory, last)
@@ -39,11 +39,11 @@ def of_inventory(
     Raises InitError if options are requested but the inventory will not be rewritten: `entries` is empty, or the user
     has edited the file.
     """
-    found = wishes.options(requested)
+    found = inventory_options.options(requested)
     there = inventory.is_file()
-    users = is_users(inventory, last, overwrite)
+    users = is_user_edited(inventory, last, overwrite)
     if found and there and (users or not entries):
-        names = ", ".join(wishes.VARIABLES[name] for name in requested)
+        names = ", ".join(inventory_options.VARIABLES[name] for name in requested)
         fix = (
             f"give {nodes.VARIABLE} as well, or set it in {nodes.FILE}, which already exists and takes precedence"
             if not users
@@ -52,4 +52,4 @@ def of_inventory(
         raise InitError(f"{names}: {fix}.")
     ours = there and _is_ours(inventory, last)
     text = inventory.read_text(encoding="utf-8", errors="replace") if ours else ""
-    return wishes.merged(wishes.kept(text), found)
+    return inventory_options.merged(inventory_options.kept(text), found)

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from . import wishes
+from . import inventory_options
 from .mistakes import InitError
 
 _QUESTIONS = {
@@ -58,7 +58,7 @@ def answers(
     for name in names:
         while answer := ask(_QUESTIONS[name]):
             try:
-                wishes.options({name: answer})
+                inventory_options.options({name: answer})
             except InitError as exc:
                 say(str(exc))
                 continue

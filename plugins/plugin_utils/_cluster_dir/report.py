@@ -150,14 +150,14 @@ def host_keys(found: Found, check: bool) -> str:
             "",
             *table(("HOST", "FINGERPRINT", "KIND"), rows),
         ]
-    if found.silent:
+    if found.unanswered:
         lines += [
             "",
-            f"No key from {counted(len(found.silent))}:",
+            f"No key from {counted(len(found.unanswered))}:",
             "",
             *table(
                 ("HOST", "ADDRESS", "PORT", "ANSWER"),
-                [(each.name, each.address, str(each.port), why) for each, why in found.silent],
+                [(each.name, each.address, str(each.port), why) for each, why in found.unanswered],
             ),
             "",
             "If the SSH port or address differs, set ansible_port or ansible_host for the host in cluster.k8n.yml,",
@@ -169,7 +169,7 @@ def host_keys(found: Found, check: bool) -> str:
                     f"ssh JUMPHOST ssh-keyscan -t ed25519 -p {each.port} {word(each.address)} >> keys",
                     purpose="With JUMPHOST replaced by your jump host",
                 )
-                for each, _why in found.silent
+                for each, _why in found.unanswered
             ),
         ]
     return "\n".join(lines).lstrip("\n")
@@ -188,11 +188,11 @@ def question(found: Found) -> str:
 
 def no_key(found: Found) -> str:
     """Return the error message for hosts that have no known SSH host key."""
-    if silent := [f"{word(each.address)} port {each.port}" for each, _why in found.silent]:
+    if unanswered := [f"{word(each.address)} port {each.port}" for each, _why in found.unanswered]:
         return (
-            f"No SSH server responds at {some(silent, _NAMED)}. Check each address, and that the machine is on. For "
-            "another port or a jump host, add -e k8n_port=PORT or -e k8n_jump_host=USER@ADDRESS. Then run the command "
-            "again. Nothing was written."
+            f"No SSH server responds at {some(unanswered, _NAMED)}. Check each address, and that the machine is on. "
+            "For another port or a jump host, add -e k8n_port=PORT or -e k8n_jump_host=USER@ADDRESS. Then run the "
+            "command again. Nothing was written."
         )
     return (
         f"No SSH host key is known for {counted(len(found.unknown))} ({some(_names(found), _NAMED)}), so Ansible "

@@ -23,7 +23,7 @@ from .node import Node
 from .nodes import read_nodes
 from .options import Entries, Options, read_options
 from .references import Directory, find_all
-from .selection import Roles, Wishes, check_counts, check_even, choose_roles
+from .selection import RoleRequest, Roles, check_counts, check_even, choose_roles
 from .sources import read_list, read_nodes_file
 from .zones import Zones, read_zones
 
@@ -142,7 +142,7 @@ def _read_role_request(
     excluded: Mapping[int, str],
     even_waived: Callable[[], bool],
     mistakes: Mistakes,
-) -> Wishes | None:
+) -> RoleRequest | None:
     """Resolve the role options to counts or host indexes. Return None if they have an error."""
     before = len(mistakes)
     numbers = {position: number for number, position in enumerate(kept)}
@@ -167,7 +167,7 @@ def _read_role_request(
     if requested_control_plane is None or len(mistakes) > before:
         return None
     auto = options.layout == "auto"
-    return Wishes(
+    return RoleRequest(
         control_plane=requested_control_plane,
         etcd=members,
         etcd_placement=options.etcd_placement,

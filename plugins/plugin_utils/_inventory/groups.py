@@ -32,7 +32,7 @@ def hosts(groups: Mapping[str, Iterable[str]], names: Iterable[str] = CLUSTER_GR
     return list(dict.fromkeys(host for name in names for host in groups.get(name, ())))
 
 
-def with_made(groups: Iterable[str]) -> frozenset[str]:
+def with_k8s_cluster(groups: Iterable[str]) -> frozenset[str]:
     """Return a host's groups, adding k8s_cluster for a control plane host or worker, as Kubespray does."""
     known = frozenset(groups)
     return known | {NODE_GROUPS[0]} if known & set(NODE_GROUPS) else known

@@ -32,10 +32,10 @@ def groups(
 ) -> dict[str, Sequence[str]]:
     """Return the inventory's groups, with `etcd` set to the hosts that will actually run etcd."""
     found = dict(inventory)
-    heads = found.get(CONTROL_PLANE) or ()
+    control_plane = found.get(CONTROL_PLANE) or ()
     # kubeadm runs a member on each control plane host, and the etcd group is ignored.
-    if heads and etcd_by_kubeadm(hostvars[heads[0]]):
-        found[ETCD] = heads
+    if control_plane and etcd_by_kubeadm(hostvars[control_plane[0]]):
+        found[ETCD] = control_plane
     return found
 
 
@@ -53,4 +53,4 @@ def of_host(group_names: Iterable[str], deployment: object) -> frozenset[str]:
     if _is_kubeadm(deployment):
         names -= {ETCD}
         names |= {ETCD} if CONTROL_PLANE in names else set()
-    return _groups.with_made(names)
+    return _groups.with_k8s_cluster(names)

@@ -20,7 +20,7 @@ DEFAULT_ETCD = 3
 _Rank = tuple[int, int]
 
 
-class Wishes(NamedTuple):
+class RoleRequest(NamedTuple):
     """The requested role assignment. Lists hold 0-based host indexes, in list order."""
 
     control_plane: int | list[int]
@@ -68,7 +68,7 @@ def check_even(
         mistakes.add("etcd", explain_even(members, total, isinstance(etcd, list)))
 
 
-def choose_roles(request: Wishes, zones: Sequence[str], mistakes: Mistakes) -> Roles | None:
+def choose_roles(request: RoleRequest, zones: Sequence[str], mistakes: Mistakes) -> Roles | None:
     """Assign roles to the hosts. `zones` has each host's zone in list order. Return None after an error.
 
     The counts must have passed check_counts.
@@ -104,7 +104,7 @@ def _reached(threshold: int | None, total: int) -> bool:
     return threshold is not None and total >= threshold
 
 
-def _find_loose(request: Wishes, dedicated: bool) -> tuple[str, ...]:
+def _find_loose(request: RoleRequest, dedicated: bool) -> tuple[str, ...]:
     if dedicated or request.dedicated_etcd_from is None:
         return ()
     counted = {
@@ -118,7 +118,7 @@ def _find_loose(request: Wishes, dedicated: bool) -> tuple[str, ...]:
     return () if loose in (("etcd",), ("workers",)) else loose
 
 
-def _etcd_count(request: Wishes, total: int) -> int:
+def _etcd_count(request: RoleRequest, total: int) -> int:
     if isinstance(request.etcd, list):
         return len(request.etcd)
     if request.etcd is not None:
@@ -134,7 +134,7 @@ def _too_many(wanted: int, what: str, option: str, total: int, fits: int) -> str
     )
 
 
-def _check_enough_hosts(request: Wishes, total: int, mistakes: Mistakes) -> None:
+def _check_enough_hosts(request: RoleRequest, total: int, mistakes: Mistakes) -> None:
     """Report an error if there are too few hosts for both a dedicated etcd and the control plane."""
     control_plane = request.control_plane
     if isinstance(control_plane, list) and isinstance(request.etcd, list):
@@ -150,7 +150,9 @@ def _check_enough_hosts(request: Wishes, total: int, mistakes: Mistakes) -> None
         )
 
 
-def _choose_etcd(request: Wishes, zones: Sequence[str], dedicated: bool) -> tuple[list[int], bool]:
+def _choose_etcd(
+    request: RoleRequest, zones: Sequence[str], dedicated: bool
+) -> tuple[list[int], bool]:
     """Return the etcd members in group order, and whether they stay the same if hosts are appended."""
     if isinstance(request.etcd, list):
         return request.etcd, True
@@ -163,7 +165,7 @@ def _choose_etcd(request: Wishes, zones: Sequence[str], dedicated: bool) -> tupl
 
 
 def _pick(
-    request: Wishes, zones: Sequence[str], count: int, dedicated: bool
+    request: RoleRequest, zones: Sequence[str], count: int, dedicated: bool
 ) -> tuple[list[int], bool]:
     listed = request.control_plane if isinstance(request.control_plane, list) else []
     first = listed[0] if listed else 0
@@ -205,7 +207,7 @@ def _rank_spread(hosts: Sequence[int], zones: Sequence[str]) -> tuple[list[_Rank
 
 
 def _choose_workers(
-    request: Wishes, total: int, control_plane: Sequence[int], etcd: Sequence[int]
+    request: RoleRequest, total: int, control_plane: Sequence[int], etcd: Sequence[int]
 ) -> list[int]:
     if isinstance(request.workers, list):
         return request.workers

@@ -66,7 +66,7 @@ def order(version: str) -> tuple[list[int], str]:
     return [int(part) for part in re.findall(r"[0-9]+", version)], version
 
 
-def cure(found: Kubernetes) -> str:
+def fix_for(found: Kubernetes) -> str:
     """Return advice on which kube_version to set instead of an unsupported one."""
     wanted = str(found.wanted)
     bare = _NUMBERS.search(wanted)

@@ -34,13 +34,13 @@ class Plan(NamedTuple):
         steps = [_dump_step(step) for step in self.steps]
         return STATE.dumps({**self._asdict(), "steps": steps})
 
-    def left_of(self, saved: Plan) -> Plan | None:
+    def remainder_of(self, saved: Plan) -> Plan | None:
         """Return this plan as the remainder of the `saved` plan, or None if it is not one.
 
         A remainder has the same digest, and its steps match the last steps of the saved plan.
         """
         rest = saved.steps[max(len(saved.steps) - len(self.steps), 0) :]
-        steps = tuple(filter(None, (now.left_of(was) for now, was in zip(self.steps, rest))))
+        steps = tuple(filter(None, (now.remainder_of(was) for now, was in zip(self.steps, rest))))
         fits = self.digest == saved.digest and len(steps) == len(self.steps)
         return self._replace(steps=steps) if fits else None
 

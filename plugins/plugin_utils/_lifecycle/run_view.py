@@ -114,7 +114,7 @@ class LiveView(RunView):
     ) -> None:
         super().__init__(action, task_vars)
         try:
-            self.wishes = levels.read(arguments["checks"], arguments["thresholds"])
+            self.check_options = levels.read(arguments["checks"], arguments["thresholds"])
             self.host_levels = {
                 host: levels.read(checks, None).levels
                 for host, checks in arguments["host_checks"].items()
@@ -124,7 +124,13 @@ class LiveView(RunView):
         probes, left_out, now = arguments["probes"], {*arguments["left_out"]}, time.time()
         started = gather.started(arguments["started"], now)
         self.cluster, self.lost = gather.gather(
-            self.groups, self.hostvars, probes, left_out, self.wishes.thresholds, started, now
+            self.groups,
+            self.hostvars,
+            probes,
+            left_out,
+            self.check_options.thresholds,
+            started,
+            now,
         )
         asked = situation.installed({host: probes[host] for host in probes if host not in left_out})
         self.situation = situation.of_run(self.groups, self.hostvars, asked, self.cluster)

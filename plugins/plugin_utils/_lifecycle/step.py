@@ -187,7 +187,7 @@ class Step(ABC):
     def runs_cert_manager(self) -> bool:
         return not self.tags or not playbooks.CERT_MANAGER_TAGS.isdisjoint(self.tags.split(","))
 
-    def left_of(self, saved: Step) -> Step | None:
+    def remainder_of(self, saved: Step) -> Step | None:
         """Return the step to run for the `saved` step, or None if the saved step does not approve this one."""
         if self.resumes_by_host and {*self.hosts} <= {*saved.hosts}:
             saved = replace(saved, hosts=self.hosts, through=self.through)

@@ -81,7 +81,9 @@ class View(LiveView):
         settings = arguments["settings"]
         self.wanted = wanted_by(self.groups, {}, settings)
         upgrades = is_upgrade(self.record, self.wanted)
-        self.invalid = upgrade.problems(settings.get("problems", ()), self.wishes.levels, upgrades)
+        self.invalid = upgrade.problems(
+            settings.get("problems", ()), self.check_options.levels, upgrades
+        )
         self.given = options.read(self.extra, Settled(self.hostvars[self.hosts[0]]))
         # Read serial only from play and extra variables: as a play keyword, it does not see inventory variables.
         if upgrades and "serial" in {*action._task.get_play().vars, *self.extra}:
@@ -102,8 +104,13 @@ class View(LiveView):
             {} if self.begun and upgrades else drift.changed(baseline, arguments["probes"])
         )
         self.findings = health.evaluate(
-            self.cluster, self.lost, self.drifted, self.wishes.levels, self.host_levels, is_applying=self.is_applying
-        )  # fmt: skip
+            self.cluster,
+            self.lost,
+            self.drifted,
+            self.check_options.levels,
+            self.host_levels,
+            is_applying=self.is_applying,
+        )
         # Ignore unchanged settings if there is drift (repaired only on request) or an upgrade (which changes
         # templates).
         trusted = {

@@ -95,7 +95,7 @@ class EtcdState:
     # Member address -> (host, error) for each host that could not reach it.
     errors: Mapping[str, list[tuple[str, str]]]
     # The addresses of the members that passed a health check from some host.
-    heard: frozenset[str]
+    reachable: frozenset[str]
     # Whether kubeadm runs etcd as static pods.
     in_pods: bool
 
@@ -106,7 +106,7 @@ class EtcdState:
         return [
             member_id
             for member_id, member in (self.members or {}).items()
-            if member_id in own or hosts_of(member.urls) & self.heard
+            if member_id in own or hosts_of(member.urls) & self.reachable
         ]
 
     @property
@@ -129,7 +129,7 @@ class EtcdState:
         return {host: each.name for host, each in members.items() if each and is_word(each.name)}
 
     @property
-    def standing(self) -> str:
+    def quorum_summary(self) -> str:
         """A sentence on how many members respond and how many more may fail. Kubespray's own check ignores this."""
         if self.members is None:
             return "The number of responding members is unknown."
@@ -156,7 +156,7 @@ def combine(addresses: Mapping[str, set[str]], reports: Mapping[str, EtcdHost]) 
     main = counted[0][0] if counted else None
     seen: dict[str, Member] = {}
     errors: dict[str, list[tuple[str, str]]] = {}
-    heard: set[str] = set()
+    reachable: set[str] = set()
     for host, part in parts.items():
         if host in status and status[host].cluster != main:
             continue
@@ -164,14 +164,14 @@ def combine(addresses: Mapping[str, set[str]], reports: Mapping[str, EtcdHost]) 
             seen.setdefault(member.id, member)
         for each in part.health:
             if each.error is None or each.error.startswith(_ONLY_ALARM):
-                heard |= hosts_of([each.url])
+                reachable |= hosts_of([each.url])
                 continue
             for address in hosts_of([each.url]):
                 errors.setdefault(address, []).append((host, each.error))
     members = _members_of(addresses, parts, seen)
     # Only etcd as a systemd service has its URLs in an environment file, so no URLs means static pods.
     in_pods = any(part.configured and not part.urls for part in parts.values())
-    return EtcdState(status, main, seen or None, members, errors, frozenset(heard), in_pods)
+    return EtcdState(status, main, seen or None, members, errors, frozenset(reachable), in_pods)
 
 
 def _members_of(

@@ -34,7 +34,7 @@ class Secret(str):
         return "'********'"
 
 
-class Way(NamedTuple):
+class SudoSettings(NamedTuple):
     """The password and command with which Ansible runs sudo on a host."""
 
     password: str | None
@@ -42,13 +42,13 @@ class Way(NamedTuple):
     command: list[str]
 
 
-def sudo_way(
+def sudo_settings(
     active: Any,
     method: str,
     prompted: str | None,
     variables: Mapping[str, Any],
     template: Callable[[Any], Any],
-) -> Way:
+) -> SudoSettings:
     """Return the password (or None) and the command that Ansible would use for sudo on this host.
 
     `active` is the task's become plugin, or None without become. `method` is the effective become method. `prompted` is
@@ -57,7 +57,7 @@ def sudo_way(
     """
     if active is None:
         if method not in ("sudo", "ansible.builtin.sudo"):
-            return Way(None, ["sudo"])
+            return SudoSettings(None, ["sudo"])
         # Set the options as TaskExecutor does for a task with become: the plugin itself defines which variables,
         # environment variables and ini keys hold the password.
         active = become_loader.get("sudo")
@@ -67,13 +67,13 @@ def sudo_way(
         )
     elif active.name != "sudo":
         # Another method's password is not valid for sudo; su, for example, takes root's password.
-        return Way(None, ["sudo"])
+        return SudoSettings(None, ["sudo"])
     password = active.get_option("become_pass")
     command = [
         *shlex.split(active.get_option("become_exe") or "sudo"),
         *_interactive_flags(shlex.split(active.get_option("become_flags") or "")),
     ]
-    return Way(str(password) if password not in (None, "") else None, command)
+    return SudoSettings(str(password) if password not in (None, "") else None, command)
 
 
 def is_sudo(method: str) -> bool:

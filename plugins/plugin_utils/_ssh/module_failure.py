@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     on_host,
 )
 
-from .unreachable import lines_said
+from .unreachable import relevant_lines
 
 _NO_PYTHON = re.compile(
     r"python[\d.]*'?: (\S+: )?(not found|command not found|No such file or directory)"
@@ -38,7 +38,7 @@ _TMPDIR_RESULT = re.compile(r"exited with result \d+.*", re.DOTALL)
 
 def one_line(text: str) -> str:
     """Return the last meaningful line of `text` without its final period, or "" if there is none."""
-    lines = lines_said(text)
+    lines = relevant_lines(text)
     return lines[-1].rstrip(".") if lines else ""
 
 
@@ -47,7 +47,7 @@ def module_failure(result: Mapping[str, Any], host: str = "all") -> Problem:
     # If the module printed invalid output, Ansible's own msg is uninformative, so use the output.
     keys = ("module_stderr", "module_stdout") if "module_stdout" in result else ("msg",)
     streams = [str(result.get(key) or "") for key in keys]
-    lines = [line for stream in streams for line in lines_said(stream)]
+    lines = [line for stream in streams for line in relevant_lines(stream)]
     if missing := next(filter(_NO_PYTHON.search, lines), None):
         return _python(f"Ansible cannot find Python on this host: {missing.rstrip('.')}.")
     if old := next(filter(_OLD_PYTHON.search, reversed(lines)), None):

@@ -28,7 +28,7 @@ _PREFIX = re.compile(
 )
 
 
-def lines_said(text: str) -> list[str]:
+def relevant_lines(text: str) -> list[str]:
     """Return the non-empty lines of remote output, printable and truncated, without ssh's noise."""
     # Truncate first: a module's traceback can quote the whole module on one line.
     lines = (" ".join(raw[: 2 * _MAX_LENGTH].split()) for raw in text.splitlines())
@@ -52,7 +52,7 @@ def unreachable(
     private key file. `missing_key` is its path if it does not exist, which ssh does not report.
     """
     lines = [
-        _PREFIX.sub("", line).rstrip(".") for line in lines_said(_PREFIX.sub("", text.strip()))
+        _PREFIX.sub("", line).rstrip(".") for line in relevant_lines(_PREFIX.sub("", text.strip()))
     ]
     found = find(lines)
     why = found.text

@@ -67,7 +67,7 @@ class ActionModule(ControllerAction):
         told = _told(arguments["told"])
         decision = decide.decide(audit["gates"], waivers, told)
         if SWITCH in extra_vars:
-            mistakes.append(decide.switch_given(extra_vars[SWITCH], decision))
+            mistakes.append(decide.extra_var_error(extra_vars[SWITCH], decision))
         shown = text.audit(
             audit["gates"],
             decision,
@@ -95,9 +95,9 @@ class ActionModule(ControllerAction):
                     (decide.name(gate), waiver) for gate, waiver in decision.accepted
                 )
             ],
-            "blocking": decision.in_the_way,
+            "blocking": decision.blocking_names,
         }
-        count = len(mistakes) + len(decision.in_the_way)
+        count = len(mistakes) + len(decision.blocking_names)
         if count:
             raise RefusedError(
                 bulleted(mistakes),

@@ -73,7 +73,7 @@ class ActionModule(ControllerAction):
                 images.wrong(values),
                 downloads.wrong(values),
                 versions.read(kubespray.version, values.text("kube_version"), values.raw),
-                images.misshapen(values),
+                images.mirrors_format_error(values),
                 *self._given(root, found, values, directory),
             )
             settings = collect.settings(kubespray, cluster)

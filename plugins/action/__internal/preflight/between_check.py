@@ -53,7 +53,7 @@ class ActionModule(ControllerAction):
 def _node(variables: Mapping[str, Any], probed: Mapping[str, Any] | None) -> addresses.Node:
     settled = Settled(variables)
     given = {name: settled.get(name) for name in set(variables).intersection(addresses.VARIABLES)}
-    return addresses.Node(_groups.with_made(variables["group_names"]), given, probed)
+    return addresses.Node(_groups.with_k8s_cluster(variables["group_names"]), given, probed)
 
 
 def _addresses(hostvars: Mapping[str, Any], hosts: Iterable[str]) -> Iterator[str]:

@@ -61,7 +61,7 @@ class ActionModule(ControllerAction):
                 peers.append(
                     targets.peer(name, probe, groups[name], addresses, ports, self._command)
                 )
-            except targets.NoWayError as exc:
+            except targets.AgentUnavailableError as exc:
                 without[name] = str(exc)
             except AnsibleError as exc:
                 without[name] = one_line(str(exc))
@@ -81,11 +81,11 @@ class ActionModule(ControllerAction):
         return found
 
     def _command(self, name: str, remote: str) -> Sequence[bytes]:
-        """Return the ssh command that runs `remote` on a host with Ansible's options. Raises NoWayError."""
+        """Return the ssh command that runs `remote` on a host with Ansible's options. Raises AgentUnavailableError."""
         variables = self._variables[name]
         kind = str(variables.get("ansible_connection", self._task.connection))
         if kind.rpartition(".")[2] not in ("ssh", "smart"):
-            raise targets.NoWayError(
+            raise targets.AgentUnavailableError(
                 f"its connection type is {kind}, but the network test requires ssh"
             )
         self._ssh.set_options(
@@ -98,7 +98,7 @@ class ActionModule(ControllerAction):
         self._ssh.host = self._ssh.get_option("host")
         command = channel_command(self._ssh, remote)
         if command is None:
-            raise targets.NoWayError(
+            raise targets.AgentUnavailableError(
                 "the host needs an SSH password and has no open SSH connection"
             )
         # Drop -v, so that ssh's debug output is not mistaken for the agent's.

@@ -71,7 +71,7 @@ class ActionModule(ControllerAction):
             )
             deprecations.warn_option("preflight_report", "mended", advice)
         try:
-            wishes = levels.read(arguments["checks"], arguments["thresholds"])
+            overrides = levels.read(arguments["checks"], arguments["thresholds"])
             host_levels = {
                 host: levels.read(checks, None).levels
                 for host, checks in arguments["host_checks"].items()
@@ -84,7 +84,7 @@ class ActionModule(ControllerAction):
         if isinstance(self._task.args["probes"], str):
             arguments["probes"].update(_lost(task_vars))
         known = _known(arguments["probes"], task_vars)
-        run = self._run(arguments, wishes, host_levels, known, task_vars)
+        run = self._run(arguments, overrides, host_levels, known, task_vars)
         report = model.build(
             arguments["probes"],
             arguments["fixed_by_prepare"],
@@ -129,7 +129,7 @@ class ActionModule(ControllerAction):
     def _run(
         self,
         arguments: Mapping[str, Any],
-        wishes: levels.Wishes,
+        overrides: levels.Overrides,
         host_levels: Mapping[str, Mapping[str, str]],
         known: Mapping[str, model.Known],
         task_vars: Mapping[str, Any],
@@ -147,9 +147,9 @@ class ActionModule(ControllerAction):
             tuple(host for host in cluster if host not in arguments["probes"]),
             {key: quorum[key] for key in _QUORUM} if set(quorum) >= _QUORUM else None,
             settings and {key: settings[key] for key in settings if key not in _ANSIBLES},
-            wishes.levels,
+            overrides.levels,
             host_levels,
-            wishes.thresholds,
+            overrides.thresholds,
             matrices(arguments["between"], known),
             between.measured(arguments["between"]),
             arguments["report"],

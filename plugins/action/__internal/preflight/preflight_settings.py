@@ -61,7 +61,7 @@ class ActionModule(ControllerAction):
         waived = [waiver.check for waiver in waivers]
         # Hosts usually share these values, so parse each distinct value once, and group errors by host.
         wrong: dict[str, list[str]] = {}
-        seen: dict[str, tuple[levels.Wishes, list[str]]] = {}
+        seen: dict[str, tuple[levels.Overrides, list[str]]] = {}
         wanted_of = {}
         reader = waiver_variable.readers(self, task_vars)
         for host in hosts:
@@ -112,17 +112,17 @@ class ActionModule(ControllerAction):
 
 def _read(
     checks: object, thresholds: object, waived: Sequence[str]
-) -> tuple[levels.Wishes, list[str]]:
+) -> tuple[levels.Overrides, list[str]]:
     """Parse the check levels and thresholds, and apply the waivers. Return them with a list of errors."""
     if isinstance(checks, Mapping):
         for text in renamed("k8n_checks", map(str, checks)):
             display.warning(text)
     try:
-        wishes = levels.read(checks, thresholds)
+        overrides = levels.read(checks, thresholds)
     except levels.LevelsError as exc:
-        return levels.Wishes({}, {}), list(exc.mistakes)
-    own, mistakes = levels.with_waivers(wishes, waived)
-    return levels.Wishes(own, wishes.thresholds), mistakes
+        return levels.Overrides({}, {}), list(exc.mistakes)
+    own, mistakes = levels.with_waivers(overrides, waived)
+    return levels.Overrides(own, overrides.thresholds), mistakes
 
 
 def _where(hosts: list[str], everywhere: int) -> str:

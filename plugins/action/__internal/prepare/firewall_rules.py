@@ -30,7 +30,7 @@ class ActionModule(ControllerAction):
         name = task_vars["inventory_hostname"]
         host = Host(
             name,
-            groups.with_made(task_vars["group_names"]),
+            groups.with_k8s_cluster(task_vars["group_names"]),
             task_vars["hostvars"][name],
             arguments["settings"] or {},
         )

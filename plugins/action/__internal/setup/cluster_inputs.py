@@ -35,13 +35,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     ara,
     directory,
     host_keys,
+    inventory_options,
     names,
     nodes,
     plan,
     questions,
     record,
     source,
-    wishes,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import options as options_of
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.mistakes import (
@@ -98,7 +98,7 @@ class ActionModule(ControllerAction):
             )
         except terminal.StoppedError as exc:
             raise RefusedError("", "Interrupted at a prompt. Nothing was written.") from exc
-        return wishes.given(found)
+        return inventory_options.given(found)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         mistakes = validation.without_inventory(self._loader)
@@ -119,10 +119,12 @@ class ActionModule(ControllerAction):
         entries = tried(
             lambda: names.resolved(nodes.entries(arguments["nodes"], self._display.warning))
         )
-        wished = wishes.given({name: arguments[name] for name in wishes.VARIABLES})
+        wished = inventory_options.given(
+            {name: arguments[name] for name in inventory_options.VARIABLES}
+        )
         if entries and not (place / nodes.FILE).is_file():
             wished = self._asked(wished)
-        wished, wrong = wishes.sound(wished)
+        wished, wrong = inventory_options.split_valid(wished)
         mistakes += wrong
         inventory, overwrite = place / nodes.FILE, arguments["overwrite"]
         options = tried(
@@ -130,7 +132,7 @@ class ActionModule(ControllerAction):
         )
         hosts, ignored = None, ""
         if entries is not None and options is not None:
-            users = options_of.is_users(inventory, last, overwrite)
+            users = options_of.is_user_edited(inventory, last, overwrite)
             hosts, ignored = tried(lambda: _hosts(inventory, entries, options, users)) or (None, "")
         resample = any(plan.is_sample(name) for name in overwrite)
         kubespray = tried(

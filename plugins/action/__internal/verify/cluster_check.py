@@ -59,7 +59,7 @@ class ActionModule(ControllerAction):
             cluster,
             view.lost,
             tested,
-            lambda place: view.host_levels.get(place, view.wishes.levels),
+            lambda place: view.host_levels.get(place, view.check_options.levels),
         )
         options = Options(groups, task_vars["hostvars"])
         whole.add(

@@ -56,7 +56,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGI
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.members import (
     MembersError,
     Places,
-    tell,
+    update_etcd_servers,
 )
 
 
@@ -74,7 +74,7 @@ def main() -> None:
     # Ignore SIGHUP, so that the first host still uploads the configuration if the SSH connection is lost.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     try:
-        changed = tell(places, given["first"], given["timeout"])
+        changed = update_etcd_servers(places, given["first"], given["timeout"])
     except (MembersError, OSError) as exc:
         module.fail_json(
             msg=f"Could not confirm that this API server uses all etcd members: {exc}."

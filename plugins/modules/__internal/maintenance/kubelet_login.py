@@ -50,8 +50,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.renewal import (
     Places,
     RenewalError,
+    install_kubelet_certificate,
     is_locked_out,
-    let_in,
 )
 
 
@@ -64,7 +64,7 @@ def main() -> None:
     changed = ended and kubeconfig is not None
     try:
         if changed and not module.check_mode:
-            let_in(Places(), kubeconfig)
+            install_kubelet_certificate(Places(), kubeconfig)
     except (RenewalError, OSError) as exc:
         module.fail_json(msg=f"The kubelet still cannot authenticate to the API server: {exc}.")
     module.exit_json(changed=changed, ended=ended)

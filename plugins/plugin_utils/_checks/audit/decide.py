@@ -44,7 +44,7 @@ class Decision:
         return bool(self.accepted) and not self.blocking
 
     @property
-    def in_the_way(self) -> list[str]:
+    def blocking_names(self) -> list[str]:
         """The distinct names of the blocking checks. One check can cover several Kubespray assertions."""
         return list(dict.fromkeys(map(name, self.blocking)))
 
@@ -138,7 +138,7 @@ def decide(gates: Iterable[Gate], waivers: Iterable[Waiver], told: Told | None =
     return decision
 
 
-def switch_given(given: object, decision: Decision) -> str:
+def extra_var_error(given: object, decision: Decision) -> str:
     """Return the error for passing ignore_assert_errors as an extra variable, which would override the decision.
 
     `given` is the value of the extra variable.

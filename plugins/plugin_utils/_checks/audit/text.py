@@ -112,7 +112,7 @@ def _counted(gates: Sequence[Gate], name_unknown: bool = True) -> str:
 
 def _end(decision: Decision, refused: bool) -> str:
     if decision.blocking:
-        count = len(decision.in_the_way)
+        count = len(decision.blocking_names)
         fail = len({name(gate) for gate in decision.blocking if gate["state"] == FAILS})
         parts = [f"{fail} of its checks would stop it"] if fail else []
         parts += [f"{count - fail} cannot be evaluated before the run"] if count > fail else []

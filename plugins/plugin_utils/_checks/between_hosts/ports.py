@@ -50,10 +50,10 @@ _MOST_PORTS = 8
 _MOST_ADDRESSES = 4
 
 
-def judge(name: str, measured: Measured, deaf: Collection[str]) -> Iterator[Finding]:
+def judge(name: str, measured: Measured, isolated_hosts: Collection[str]) -> Iterator[Finding]:
     """Yield the port findings for the host `name`, whose agent must have started.
 
-    `deaf` is the result of cut_off().
+    `isolated_hosts` is the result of cut_off().
     """
     if not measured.ports:
         yield Skipped(
@@ -66,13 +66,13 @@ def judge(name: str, measured: Measured, deaf: Collection[str]) -> Iterator[Find
         return
     states = measured.listening[name]
     yield from _untested(states)
-    if name in deaf:
+    if name in isolated_hosts:
         yield _cut_off(name, measured)
     # Use inventory order, not the order of the responses.
     tried = {
         source: measured.results[source, name]
         for source in measured.peers
-        if (source, name) in measured.results and source not in deaf
+        if (source, name) in measured.results and source not in isolated_hosts
     }
     usable = [port for port, state in states.items() if state == "listening"]
     if usable and not any(tried.values()):

@@ -43,10 +43,10 @@ def report(
     """
     clocks = {name: clock.read(each) for name, each in measured.clocks.items()}
     lost = {**without, **measured.lost}
-    deaf = functools.cache(lambda: ports.cut_off(measured))
+    isolated_hosts = functools.cache(lambda: ports.cut_off(measured))
 
     def evaluate_ports(name: str) -> Iterator[Finding]:
-        return ports.judge(name, measured, deaf())
+        return ports.judge(name, measured, isolated_hosts())
 
     paths = by_place(
         isolated_by_place(

@@ -26,11 +26,11 @@ from .plan import Peer, Port
 _LONGEST_PATH = 4096
 
 
-class NoWayError(Exception):
+class AgentUnavailableError(Exception):
     """No agent can be started on a host. The message gives the reason and is shown after "HOST: "."""
 
 
-# Maps (host name, shell command) to the local command that runs it on that host. Raises NoWayError.
+# Maps (host name, shell command) to the local command that runs it on that host. Raises AgentUnavailableError.
 Connect = Callable[[str, str], Sequence[bytes]]
 
 
@@ -42,10 +42,13 @@ def peer(
     ports: Sequence[Port],
     connect: Connect,
 ) -> Peer:
-    """Return the Peer for a host. `addresses` holds its address variables and ipv4_stack. Raises NoWayError."""
+    """Return the Peer for a host. `addresses` holds its address variables and ipv4_stack.
+
+    Raises AgentUnavailableError.
+    """
     python = found(probe, "python", "path")
     if not isinstance(python, str) or not python.startswith("/") or len(python) > _LONGEST_PATH:
-        raise NoWayError("node_probe found no Python on the host")
+        raise AgentUnavailableError("node_probe found no Python on the host")
     # The agent needs root only to listen on privileged ports.
     sudo = found(probe, "sudo", "status") == "passwordless" and any(
         port.is_privileged for port in plan.offered(groups, ports)
@@ -82,4 +85,4 @@ def memberships(groups: Mapping[str, Sequence[str]]) -> dict[str, frozenset[str]
     for group, hosts in groups.items():
         for host in hosts:
             by_host.setdefault(host, set()).add(group)
-    return {host: _groups.with_made(names) for host, names in by_host.items()}
+    return {host: _groups.with_k8s_cluster(names) for host, names in by_host.items()}

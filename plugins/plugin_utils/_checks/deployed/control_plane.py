@@ -113,7 +113,7 @@ def minor(version: str) -> tuple[int, int] | None:
     return (int(found.group(1)), int(found.group(2))) if found else None
 
 
-def no_view(cluster: Cluster) -> str:
+def why_no_nodes(cluster: Cluster) -> str:
     """Return the reason why no API server could list the nodes."""
     reasons = {
         host: (cluster.part(host, "kubernetes") or {}).get("errors", {}).get("nodes")

@@ -145,7 +145,7 @@ def _membership(cluster: Cluster, view: EtcdState, host: str) -> Iterator[Findin
         state = f"is a registered member that has never started{_service(cluster, host)}"
     yield block(
         "etcd_member_missing",
-        f"This host is in the group etcd, but it {state}. {view.standing}",
+        f"This host is in the group etcd, but it {state}. {view.quorum_summary}",
         f"Correct the error in the etcd log and start etcd, or add the member as described in {NODES}.",
         [journal("etcd")],
     )
@@ -170,7 +170,7 @@ def _health(
         yield block(
             "etcd_member_unhealthy",
             f"This host's etcd member is not responding{_service(cluster, host)}: "
-            f"{part['errors'].get('status', 'no error message')}. {view.standing}",
+            f"{part['errors'].get('status', 'no error message')}. {view.quorum_summary}",
             _EMPTY if cluster.etcd_reports[host].empty else _RESTART.get(part["service"], _FIX),
         )
         return
@@ -186,11 +186,11 @@ def _health(
         askers = [asker for asker, _error in errors]
         yield block(
             "etcd_member_unhealthy",
-            f"This host's etcd member is not responding to {listed(askers)}: {errors[0][1]}. {view.standing}",
+            f"This host's etcd member is not responding to {listed(askers)}: {errors[0][1]}. {view.quorum_summary}",
             "Open TCP ports 2379 and 2380 between the etcd hosts. If they are open, check the etcd log.",
             [journal("etcd")],
         )
-    elif part is None and not addresses & view.heard:
+    elif part is None and not addresses & view.reachable:
         yield Unknown(
             "etcd_member_unhealthy",
             cluster.unseen.get(host, "no other etcd member could query this member."),
@@ -198,7 +198,7 @@ def _health(
     elif member is not None and member.learner:
         yield block(
             "etcd_member_unhealthy",
-            f"This host's etcd member is a learner, which has no vote. {view.standing}",
+            f"This host's etcd member is a learner, which has no vote. {view.quorum_summary}",
             "Promote it to a voting member.",
             [
                 on_host(

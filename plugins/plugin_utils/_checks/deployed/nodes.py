@@ -95,7 +95,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
     nodes = cluster.nodes
     if nodes is None:
-        why = control_plane.no_view(cluster)
+        why = control_plane.why_no_nodes(cluster)
         for host in cluster.kubelets:
             yield from ((host, Unknown(check.id, why)) for check in HOST_CHECKS)
         yield CLUSTER, Unknown("node_foreign", why)

@@ -25,7 +25,7 @@ _NODES_DOCUMENT = "docs/operations/nodes.md"
 def check(
     quorum: Quorum,
     best: Quorum | None,
-    cure: str | None,
+    advice: str | None,
     explained: bool,
     wrong: Sequence[str],
     pin: str | None = None,
@@ -33,13 +33,13 @@ def check(
 ) -> list[Finding]:
     """Return the findings about the etcd members.
 
-    `cure` is the advice that achieves the `best` placement. `explained` is true if an even member count is waived, and
+    `advice` describes how to achieve the `best` placement. `explained` is true if an even member count is waived, and
     `wrong` has the errors in k8n_waivers. `pin` has the inventory lines that would pin the members, or None if none are
     needed. `by_list` is true if the inventory uses the ip_list plugin.
     """
     return [
-        *isolated(EVEN_ETCD, _even, quorum, best, cure, explained, wrong, by_list),
-        *isolated("zone_loss", _zone_loss, quorum, best, cure, by_list),
+        *isolated(EVEN_ETCD, _even, quorum, best, advice, explained, wrong, by_list),
+        *isolated("zone_loss", _zone_loss, quorum, best, advice, by_list),
         *isolated("etcd_not_pinned", _not_pinned, pin),
     ]
 
@@ -47,7 +47,7 @@ def check(
 def _even(
     quorum: Quorum,
     best: Quorum | None,
-    cure: str | None,
+    advice: str | None,
     explained: bool,
     wrong: Sequence[str],
     by_list: bool,
@@ -57,14 +57,14 @@ def _even(
         yield block(
             EVEN_ETCD,
             explain_even(len(quorum.members)) + tried,
-            f"{cure} or, if the even number is intended, accept it with "
+            f"{advice} or, if the even number is intended, accept it with "
             f"{'allow_even_etcd: true in the inventory, or ' if by_list else ''}{EVEN_ETCD} in the list k8n_waivers. "
             f"{_change(best)}",
         )
 
 
 def _zone_loss(
-    quorum: Quorum, best: Quorum | None, cure: str | None, by_list: bool
+    quorum: Quorum, best: Quorum | None, advice: str | None, by_list: bool
 ) -> Iterator[Finding]:
     if quorum.fatal_zones and best is not None and not best.fatal_zones:
         listed = " or ".join(
@@ -75,7 +75,7 @@ def _zone_loss(
             "zone_loss",
             f"The loss of the zone {listed} stops etcd, because quorum is {quorum.majority} members. A different "
             "placement on these hosts would survive the loss of any zone.",
-            f"{cure}{_other_zones(quorum, by_list)}. {_change(best)}",
+            f"{advice}{_other_zones(quorum, by_list)}. {_change(best)}",
         )
     elif UNKNOWN in quorum.zones:
         members = ", ".join(quorum.zones[UNKNOWN].members)

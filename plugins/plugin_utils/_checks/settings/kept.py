@@ -184,16 +184,18 @@ def judge(
         (host, finding) for host in runs for finding in _version(wanted, record, runs[host])
     )
     plugin = wanted.settings.get("kube_network_plugin")
-    heads = wanted.groups.get(CONTROL_PLANE, ())
-    if heads and not (record or runs or any(head in answers for head in heads)):
+    control_plane_hosts = wanted.groups.get(CONTROL_PLANE, ())
+    if control_plane_hosts and not (
+        record or runs or any(head in answers for head in control_plane_hosts)
+    ):
         yield from ((CLUSTER, Unknown(check.id, _SILENT)) for check in CLUSTER_CHECKS)
         return
     sources = {host: live.settings_of(answers[host], plugin) for host in runs}
     moved = dict(_moved(wanted, runs, answers))
     # Compare only the first control plane host and the first etcd host: the expected values come from their variables,
     # and other hosts may override them.
-    members = wanted.groups.get(ETCD) or heads
-    for hosts, prefix in ((heads, "containerd_"), (members, "etcd_")) if runs else ():
+    members = wanted.groups.get(ETCD) or control_plane_hosts
+    for hosts, prefix in ((control_plane_hosts, "containerd_"), (members, "etcd_")) if runs else ():
         for host in hosts[:1]:
             own = {
                 name: value for name, value in wanted.settings.items() if name.startswith(prefix)
@@ -295,11 +297,16 @@ def _moved(
 
     After an interrupted first deployment, only the first control plane host has an API server; that is accepted.
     """
-    heads = list(wanted.groups.get(CONTROL_PLANE, ()))
-    strange = [host for host in runs if host not in heads]
-    if heads and (strange or (runs and heads[0] in asked and heads[0] not in runs)):
-        was = [*(host for host in heads if host in runs), *strange]
-        yield CONTROL_PLANE, _other(CONTROL_PLANE, heads, was, "the hosts that run an API server")
+    control_plane_hosts = list(wanted.groups.get(CONTROL_PLANE, ()))
+    strange = [host for host in runs if host not in control_plane_hosts]
+    if control_plane_hosts and (
+        strange or (runs and control_plane_hosts[0] in asked and control_plane_hosts[0] not in runs)
+    ):
+        was = [*(host for host in control_plane_hosts if host in runs), *strange]
+        yield (
+            CONTROL_PLANE,
+            _other(CONTROL_PLANE, control_plane_hosts, was, "the hosts that run an API server"),
+        )
     names = list(wanted.groups.get(ETCD, ()))
     for host, found in runs.items():
         urls = [each for url in found["etcd"] for each in hosts_of([url])]

@@ -100,7 +100,7 @@ def _kubernetes(found: versions.Kubernetes) -> Iterator[Finding]:
     if found.wanted is None or not found.known:
         yield Unknown("kube_version_unknown", NO_SETTINGS)
     elif found.missing:
-        yield block("kube_version_unknown", found.sentence, versions.cure(found))
+        yield block("kube_version_unknown", found.sentence, versions.fix_for(found))
 
 
 def _images(wrong: Sequence[images.Wrong]) -> Iterator[Problem]:

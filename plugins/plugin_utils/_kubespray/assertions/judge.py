@@ -128,7 +128,7 @@ class GateOnHost:
         found = versions.read(
             self.walk.kubespray, str(self._resolve("kube_version")), self.variables.get
         )
-        return f"{found.sentence} {versions.cure(found)}" if found.missing else ""
+        return f"{found.sentence} {versions.fix_for(found)}" if found.missing else ""
 
     def _resolve(self, path: str) -> Any:
         try:

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ..._files.state.store import StateFile, deleting
-from ..settings.public import closed, public
+from ..settings.public import offline_overrides, public
 from ..settings.values import Values
 from . import fetch, offline, wanted
 from .files import checksum
@@ -58,7 +58,7 @@ def make(
         "files": files,
         "images": images,
         "variables": {
-            **closed(values, root),
+            **offline_overrides(values, root),
             **offline.variables(values, [each.name for each in optional]),
         },
         "not_included": not_included,

@@ -31,7 +31,7 @@ def run(process: int) -> str:
     return f"{process} {_started(process)}"
 
 
-def is_at_work(release: Path) -> bool:
+def is_being_installed(release: Path) -> bool:
     """Return whether a run that is still alive is installing into this release directory."""
     try:
         mark = (release / MARK).read_text(encoding="utf-8", errors="replace")[:100]

@@ -268,7 +268,7 @@ def _releases(home: Path) -> tuple[list[Path], list[Path]]:
     complete = [path for path in found if release.record(path) is not None]
     rest = (path for path in found if path not in complete)
     # Skip a release that another run is still installing.
-    return complete, [path for path in rest if not folders.is_at_work(path)]
+    return complete, [path for path in rest if not folders.is_being_installed(path)]
 
 
 def _is_sound(path: Path, ara: bool) -> bool:
@@ -283,7 +283,9 @@ def _new_name(home: Path, version: str, digest: str, taken: set[Path]) -> Path:
     """Return an unused release path. A damaged release is not repaired in place: a new one is created beside it."""
     base = f"{version.replace('/', '-')}-{digest[:8]}"
     names = (home / (f"{base}.{number}" if number > 1 else base) for number in range(1, 1000))
-    return next(path for path in names if path not in taken and not folders.is_at_work(path))
+    return next(
+        path for path in names if path not in taken and not folders.is_being_installed(path)
+    )
 
 
 def _listing(releases: set[Path], current: Path | None) -> str:

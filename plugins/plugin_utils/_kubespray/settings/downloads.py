@@ -56,7 +56,7 @@ def read(
         if values.truth(download.get("file")):
             for machine, its in by_machine.items():
                 given = its.evaluate(download.get("url"))
-                url = without_login(given)
+                url = without_credentials(given)
                 if url:
                     variable = _variable(download.get("url"))
                     found: dict[str, Any] = {
@@ -81,12 +81,12 @@ def read(
         "charts": [
             {**chart._asdict(), "url": url, "host": control_plane[0]}
             for chart in (addons.charts(values, root) if root else ())
-            if (url := without_login(chart.url))
+            if (url := without_credentials(chart.url))
         ],
         "image_tool": values.text("image_command_tool") or "",
         "package_proxy": not values.flag("skip_http_proxy_on_os_packages"),
         "delegate": values.text("download_delegate") or "",
-        "files_repo": without_login(values.text("files_repo")),
+        "files_repo": without_credentials(values.text("files_repo")),
         "registry_host": values.text("registry_host"),
         "offline": any(values.text(name) for name in ("files_repo", "registry_host")),
         "once": values.flag("download_run_once"),
@@ -221,7 +221,7 @@ def _mirrors(values: Values) -> dict[str, list[str]]:
         hosts = [each.get("host") for each in given or () if isinstance(each, Mapping)]
         if hosts:
             found[str(entry.get("prefix"))] = [
-                url for host in hosts if (url := without_login(_with_scheme(host)))
+                url for host in hosts if (url := without_credentials(_with_scheme(host)))
             ]
     return found
 
@@ -232,7 +232,7 @@ def _with_scheme(host: object) -> str:
     return text if "://" in text or not text else f"https://{text}"
 
 
-def without_login(url: Any) -> str | None:
+def without_credentials(url: Any) -> str | None:
     """Return an HTTP(S) URL without credentials or a token-like query, or None if it is not such a URL."""
     try:
         parts = urlsplit(str(url or "").strip())

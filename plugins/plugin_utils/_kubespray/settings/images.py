@@ -79,7 +79,7 @@ def wrong(values: Values) -> list[Wrong]:
     ]
 
 
-def misshapen(values: Values) -> str:
+def mirrors_format_error(values: Values) -> str:
     """Describe a structural error in containerd_registries_mirrors, or return "" if there is none."""
     if values.text("container_manager") != "containerd" or _MIRRORS not in values.names():
         return ""

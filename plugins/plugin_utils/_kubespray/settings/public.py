@@ -45,7 +45,7 @@ def public(values: Values, root: Path) -> Values:
     )
 
 
-def closed(values: Values, root: Path) -> dict[str, str]:
+def offline_overrides(values: Values, root: Path) -> dict[str, str]:
     """Return overrides that point public addresses at files_repo and registry_host, as Kubespray's sample does.
 
     Only the base variables from which all other addresses derive are overridden: github_url, kube_image_repo and so on.

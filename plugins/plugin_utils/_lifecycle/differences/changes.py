@@ -141,7 +141,7 @@ def find(
     return Changes(reached, changed, drifted, tuple(refused), elsewhere=tuple(elsewhere))
 
 
-def come_too(names: Iterable[str]) -> str:
+def also_applied(names: Iterable[str]) -> str:
     """Return the plan sentence for changed settings that another step's run also applies."""
     return f"The same run applies the changed settings: {some(names)}."
 

@@ -37,7 +37,8 @@ class Change(NamedTuple):
 
     `wanted` and `heads` are the hosts of the groups etcd and kube_control_plane, in inventory order. `wanted` is split
     into `stay`, the current members, and `join`, the hosts that have not joined or not finished joining. `leave` maps
-    each departing host to its member ID. `strangers` maps the ID of each member without a known host to its addresses.
+    each departing host to its member ID. `unknown_members` maps the ID of each member without a known host to its
+    addresses.
     """
 
     wanted: tuple[str, ...]
@@ -45,7 +46,7 @@ class Change(NamedTuple):
     stay: tuple[str, ...]
     join: tuple[str, ...]
     leave: Mapping[str, str]
-    strangers: Mapping[str, str]
+    unknown_members: Mapping[str, str]
 
 
 def change(
@@ -70,7 +71,7 @@ def change(
     known = tuple(started if written is None else (member.name for member in written))
     join = tuple(host for host in wanted if host not in started or host not in known)
     own = {etcd.member_of.get(host) for host in wanted}
-    leave, strangers = {}, {}
+    leave, unknown_members = {}, {}
     for member_id, member in etcd.members.items():
         if member_id in own:
             continue
@@ -80,15 +81,15 @@ def change(
         if name and name not in wanted and is_word(member_id):
             leave[name] = member_id
         else:
-            strangers[member_id] = ", ".join(sorted(where))
+            unknown_members[member_id] = ", ".join(sorted(where))
     if (
         known == wanted
-        and not (join or leave or strangers)
+        and not (join or leave or unknown_members)
         and _endpoints_match(cluster, host_at, wanted)
     ):
         return None
     stay = tuple(host for host in wanted if host not in join)
-    return Change(wanted, heads, stay, join, dict(sorted(leave.items())), strangers)
+    return Change(wanted, heads, stay, join, dict(sorted(leave.items())), unknown_members)
 
 
 def _host_at(cluster: Cluster, record: Deployed | None) -> dict[str, str]:
@@ -106,7 +107,7 @@ def _endpoints_match(cluster: Cluster, host_at: Mapping[str, str], wanted: Seque
     return True
 
 
-def unwell(cluster: Cluster, change: Change | None) -> Iterator[Refusal]:
+def unhealthy(cluster: Cluster, change: Change | None) -> Iterator[Refusal]:
     """Yield a refusal unless etcd has quorum and every member responds, except those joining or leaving."""
     etcd = cluster.etcd_state
     may = {*change.leave.values(), *map(etcd.member_of.get, change.join)} if change else set()
@@ -114,7 +115,7 @@ def unwell(cluster: Cluster, change: Change | None) -> Iterator[Refusal]:
     if etcd.members is None or silent or len(etcd.answering) < majority(len(etcd.members)):
         hosts = [host for host, member_id in etcd.member_of.items() if member_id in silent]
         which = f" No response from {some(hosts)}." if hosts else ""
-        yield f"Not every etcd member is healthy. {etcd.standing}{which}", VERIFY
+        yield f"Not every etcd member is healthy. {etcd.quorum_summary}{which}", VERIFY
 
 
 def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterator[Refusal]:
@@ -135,10 +136,11 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
     if cluster.etcd_state.in_pods:
         yield "plan cannot change the members of kubeadm-managed etcd.", _KEEP
         return
-    if change.strangers:
+    if change.unknown_members:
         healthy = next(iter(cluster.etcd_state.status), "a healthy etcd host")
         yield (
-            f"etcd has members whose hosts are in neither the inventory nor {FILE}: {some(change.strangers.values())}.",
+            f"etcd has members whose hosts are in neither the inventory nor {FILE}: "
+            f"{some(change.unknown_members.values())}.",
             Fix(
                 "Add the hosts to the inventory, or remove their members from etcd.",
                 [
@@ -147,7 +149,7 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
                         healthy,
                         purpose=f"To remove the member at {where}",
                     )
-                    for member_id, where in change.strangers.items()
+                    for member_id, where in change.unknown_members.items()
                     if is_word(member_id)
                 ],
             ),

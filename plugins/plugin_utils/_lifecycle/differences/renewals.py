@@ -29,7 +29,7 @@ def api(cluster: Cluster) -> str:
     return "with a few seconds of API downtime, because there is only one API server"
 
 
-def ended(cluster: Cluster, new: Collection[str]) -> Iterator[Refusal]:
+def blocking(cluster: Cluster, new: Collection[str]) -> Iterator[Refusal]:
     """Yield a refusal for each blocking certificate problem, because verify would fail on it after every step."""
     for host in cluster.hosts:
         for each in ending(cluster, host) if host not in new else ():

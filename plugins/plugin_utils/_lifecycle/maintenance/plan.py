@@ -132,7 +132,7 @@ def describe(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[str]:
         if plan.survey.node_name(batch[0]) and not plan.survey.has_spare_node(batch):
             yield "   No other node accepts ordinary pods: evicted pods are down until this node is uncordoned."
     if pending:
-        yield f"\netcd: {plan.survey.cluster.etcd_state.standing}"
+        yield f"\netcd: {plan.survey.cluster.etcd_state.quorum_summary}"
         yield _downtime(plan.survey, pending)
         if plan.wave_size > 1:
             yield waves.RULE

@@ -138,7 +138,7 @@ def before_batch(plan: Plan, batch: Collection[str]) -> Iterator[Refusal]:
             or {*(etcd.members or ())} - {etcd.member_of.get(host), *etcd.answering}
         ):
             yield (
-                f"{host} must stay up while another etcd member is unhealthy. {etcd.standing}",
+                f"{host} must stay up while another etcd member is unhealthy. {etcd.quorum_summary}",
                 VERIFY,
             )
         if host in cluster.control_plane and (

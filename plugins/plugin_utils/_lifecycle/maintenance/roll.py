@@ -231,7 +231,9 @@ class Roll:
             results = self._run(plan, **step)
         others = [host for host in core if host not in batch]
         after = self.child({"inspect": others}) if others else None
-        standing = [f"\netcd: {self.evaluate(after).cluster.etcd_state.standing}"] if after else []
+        standing = (
+            [f"\netcd: {self.evaluate(after).cluster.etcd_state.quorum_summary}"] if after else []
+        )
         raise self._stopped(
             plan, f"{some(batch)} did not return to service: see the error above.", standing
         )

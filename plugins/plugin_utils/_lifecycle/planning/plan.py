@@ -47,7 +47,7 @@ def make(
     `forecast` has the drain_forecast result of each node that is not in the inventory. `groups` are the inventory
     groups, in order. `changed` comes from changes.py.
     """
-    etcd = cluster.etcd_state.standing
+    etcd = cluster.etcd_state.quorum_summary
     refused: list[Refusal] = [
         (each["message"], fix_of(each)) for each in differences if each["id"] != LEFT
     ]
@@ -56,7 +56,7 @@ def make(
         return Plan((step,), (), etcd, made_from)
     if cluster.nodes is None:
         # Expired certificates may be the cause.
-        refused += [NO_NODES, *renewals.ended(cluster, ())]
+        refused += [NO_NODES, *renewals.blocking(cluster, ())]
     if refused:
         return Plan((), tuple(refused), etcd, made_from)
     change = members.change(cluster, record, groups)
@@ -77,10 +77,10 @@ def _reconcile(context: PlanContext) -> tuple[list[Step], list[Refusal]]:
     if steps:
         exempt = [host for step in steps if not step.needs_ready_hosts for host in step.hosts]
         refused += _unhealthy_hosts(cluster, context.lost, [*new, *exempt])
-        refused += members.unwell(cluster, change)
+        refused += members.unhealthy(cluster, change)
         refused += (each for kind in kinds.KINDS for each in kind.conflicts(steps, context))
     if any(step.needs_valid_certificates for step in steps):
-        refused += renewals.ended(cluster, new)
+        refused += renewals.blocking(cluster, new)
     if refused:
         # After each step, verify requires the whole cluster to be healthy, so no step can run.
         steps = []

@@ -48,7 +48,7 @@ class Review:
         go = self.arguments["apply"] and bool(made.steps)
         # A saved plan without steps does not count as approval.
         saved = stored if go and stored and stored.steps else None
-        left = made if saved is None else made.left_of(saved)
+        left = made if saved is None else made.remainder_of(saved)
         if left is None:
             stale = f"The plan in {path} is out of date: the cluster, the inventory or the settings have changed since."
             summary = result.of(

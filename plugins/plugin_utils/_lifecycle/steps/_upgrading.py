@@ -58,9 +58,9 @@ class Upgrading(Step):
             yield on_hosts(dead=self.nodes.dead)
         yield [*FACTS, *self._alive]
 
-    def left_of(self, saved: Step) -> Step | None:
+    def remainder_of(self, saved: Step) -> Step | None:
         return (
-            super().left_of(replace(saved, roll=self.roll))
+            super().remainder_of(replace(saved, roll=self.roll))
             if isinstance(saved, Upgrading)
             else None
         )

@@ -50,11 +50,11 @@ class Forget(Removal):
                 ]
         return steps
 
-    def left_of(self, saved: Step) -> Step | None:
+    def remainder_of(self, saved: Step) -> Step | None:
         """Resume a saved Remove step for the same host, so that nothing keeps running there.
 
         A host that was reset but not yet deleted looks dead.
         """
         if isinstance(saved, Remove) and self.hosts == saved.hosts:
             return saved
-        return super().left_of(saved)
+        return super().remainder_of(saved)

@@ -18,7 +18,7 @@ from ..._live.cluster import Cluster
 from ..._text.words import some
 from .. import playbooks, step_runs
 from ..context import PlanContext, RunContext
-from ..differences.changes import UPGRADE_SETUP, Changes, come_too
+from ..differences.changes import UPGRADE_SETUP, Changes, also_applied
 from ..messages import SETTINGS_KEPT, WHOLE_RUN
 from ..options import FULL_RUN
 from ..playbooks import (
@@ -91,7 +91,9 @@ class Settings(Step):
             upgrades = made[whole].variables.get(UPGRADE_SETUP)
             left = {name: reach for name, reach in left.items() if reach.upgrades and not upgrades}
             if come := [name for name in changes.reached if name not in left]:
-                made[whole] = replace(made[whole], effects=(*made[whole].effects, come_too(come)))
+                made[whole] = replace(
+                    made[whole], effects=(*made[whole].effects, also_applied(come))
+                )
         if left:
             made.append(_step(left, changes, cluster))
         return made
@@ -109,7 +111,7 @@ class Settings(Step):
     def title(self) -> str:
         return self.heading.format(", ".join(self.settings))
 
-    def left_of(self, saved: Step) -> Step | None:
+    def remainder_of(self, saved: Step) -> Step | None:
         """Resume with the saved step's tags: an interrupted run with tags looks like drift, but they still suffice."""
         saved = self._with_my_follow_ups(saved)
         interrupted = saved == replace(
@@ -118,7 +120,7 @@ class Settings(Step):
             limited=bool(saved.limited_to),
             effects=saved.effects,
         )
-        return super().left_of(saved) or (saved if interrupted else None)
+        return super().remainder_of(saved) or (saved if interrupted else None)
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         if self.is_whole_run and not self.rolling:

@@ -55,7 +55,7 @@ class Upgrade(Upgrading):
             versions_of["etcd"] = (release.etcd, release.etcd)
         effects = [*interrupts.of_upgrade(cluster, versions_of, drains, roll)]
         if changed.reached:
-            effects.append(changes.come_too(changed.reached))
+            effects.append(changes.also_applied(changed.reached))
         effects += (each["message"] for each in release.problems)
         loses = tuple(pod for host in roll.pending(drains) for pod in drains[host]["lost"])
         # kubeadm points every kube-proxy at the first control plane host, and Kubespray reverts that only on workers.

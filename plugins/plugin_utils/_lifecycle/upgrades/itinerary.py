@@ -117,7 +117,7 @@ def _sentences(step: Step) -> Iterator[str]:
             if not versions.minor(new.etcd)
             else ""
         )
-        yield f"{new.kubernetes.sentence} {versions.cure(new.kubernetes)}{etcd}"
+        yield f"{new.kubernetes.sentence} {versions.fix_for(new.kubernetes)}{etcd}"
     if changes.plugin:
         yield (
             f"The network plugin {changes.plugin} is no longer in Kubespray, which has no playbook to replace it on a "

@@ -78,7 +78,7 @@ def of_cluster(
         yield from _host_changes(cluster, record, groups, made)
         yield from _dead(cluster, lost, roll)
         yield from _unhealthy_hosts(cluster, lost, roll)
-        yield from members.unwell(cluster, None)
+        yield from members.unhealthy(cluster, None)
         yield from _etcd_unreported(cluster)
         yield from _etcd_too_old(cluster, release, made)
         yield from _v2_store(cluster, release)
@@ -87,7 +87,7 @@ def of_cluster(
         )
     else:
         yield NO_NODES
-    yield from renewals.ended(cluster, ())
+    yield from renewals.blocking(cluster, ())
 
 
 def kubernetes_version(cluster: Cluster, record: Deployed) -> str:

@@ -62,7 +62,7 @@ def make(
         context = UpgradeContext(cluster, record, forecast, changed, release, roll)
         steps = tuple(step for kind in kinds.KINDS for step in kind.plan_upgrade(context))
         refused += changed.refused
-    return Plan(steps, tuple(refused), cluster.etcd_state.standing, made_from)
+    return Plan(steps, tuple(refused), cluster.etcd_state.quorum_summary, made_from)
 
 
 def problems(

@@ -31,7 +31,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import ju
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Check, Stage
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh import program
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.become import (
-    Way,
+    SudoSettings,
     knows_wrapped_prompt,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.connection import ShellError
@@ -123,7 +123,7 @@ def switch_pipelining(monkeypatch, on):
 def make(monkeypatch):
     """Return a factory for actions whose module call returns `module`, or raises it if it is an exception."""
     monkeypatch.setattr(_check_action, "measure", lambda *_arguments: MEASURED)
-    monkeypatch.setattr(_check_action, "sudo_way", _sudo_way)
+    monkeypatch.setattr(_check_action, "sudo_settings", _sudo_settings)
     switch_pipelining(monkeypatch, on=True)
 
     def make(plugin, args=None, module=None, delegate_to=None):
@@ -159,12 +159,12 @@ def make(monkeypatch):
     return make
 
 
-def _sudo_way(active, method, prompted, variables, template):
+def _sudo_settings(active, method, prompted, variables, template):
     assert active == "the become plugin of the task"
     assert prompted == "from -K"
     if "password" not in variables:
-        return Way(None, ["sudo", "-H", "-S"])
-    return Way(f"{method} {template(variables['password'])}", ["sudo", "-H", "-S"])
+        return SudoSettings(None, ["sudo", "-H", "-S"])
+    return SudoSettings(f"{method} {template(variables['password'])}", ["sudo", "-H", "-S"])
 
 
 def test_sudo_check_passes_a_masked_password_and_warns_of_slow_sudo(make):

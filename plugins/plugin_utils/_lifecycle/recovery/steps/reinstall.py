@@ -58,7 +58,7 @@ class Reinstall(Step):
     def limited_to(self) -> tuple[str, ...]:
         return self.hosts
 
-    def left_of(self, saved: Step) -> Step | None:
+    def remainder_of(self, saved: Step) -> Step | None:
         """Return this step if the saved one approves it, or None.
 
         The remaining work may differ after an interruption, but additional hosts or a loss of quorum need a new review.

@@ -282,7 +282,7 @@ def test_endless_list_times_out(monkeypatch):
 
 @pytest.mark.parametrize("answer", ["", "null", "error: no\n"])
 def test_unresponsive_api_server_is_queried_only_once(places, tmp_path, monkeypatch, answer):
-    monkeypatch.setattr(static_pod, "last_words", lambda name: f"{name} said no")
+    monkeypatch.setattr(static_pod, "exit_message", lambda name: f"{name} said no")
 
     found = kubernetes.collect(places(answer, answer, answer), 10.0)
 

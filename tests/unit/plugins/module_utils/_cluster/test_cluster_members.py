@@ -114,14 +114,14 @@ def host(programs, tmp_path):
 def test_a_quoted_flag_keeps_its_quotes(host):
     places, manifest = host()
     manifest.write_text('- "--etcd-servers=https://10.0.1.11:2379"\n')
-    assert members.tell(places, True, 5)
+    assert members.update_etcd_servers(places, True, 5)
     assert manifest.read_text() == f'- "--etcd-servers={NEW}"\n'
-    assert not members.tell(places, True, 5)
+    assert not members.update_etcd_servers(places, True, 5)
 
 
 def test_only_the_etcd_servers_flag_of_the_manifest_changes(host, tmp_path):
     places, manifest = host()
-    assert members.tell(places, True, 5)
+    assert members.update_etcd_servers(places, True, 5)
     old = "https://10.0.1.11:2379,https://10.0.1.12:2379"
     assert manifest.read_text() == MANIFEST.replace(old, NEW)
     assert manifest.stat().st_mode & 0o777 == 0o640
@@ -136,7 +136,7 @@ def test_only_the_etcd_servers_flag_of_the_manifest_changes(host, tmp_path):
     ]
 
     (tmp_path / "ran").unlink()
-    assert not members.tell(places, False, 5)
+    assert not members.update_etcd_servers(places, False, 5)
     assert [line.split()[0] for line in ran(tmp_path)] == ["kubectl"]
 
 
@@ -152,7 +152,7 @@ def test_only_the_etcd_servers_flag_of_the_manifest_changes(host, tmp_path):
 def test_failed_restart_or_config_upload_is_reported(host, texts, why):
     places, _manifest = host(**texts)
     with pytest.raises(members.MembersError, match=why):
-        members.tell(places, True, 0)
+        members.update_etcd_servers(places, True, 0)
 
 
 def test_manifest_is_unchanged_if_the_config_lists_no_etcd_endpoints(host, tmp_path):
@@ -160,5 +160,5 @@ def test_manifest_is_unchanged_if_the_config_lists_no_etcd_endpoints(host, tmp_p
     config = tmp_path / "config" / "kubeadm-config.yaml"
     config.write_text("etcd:\n  local: {}\n")
     with pytest.raises(members.MembersError, match=rf"^{config} lists no etcd endpoints$"):
-        members.tell(places, True, 0)
+        members.update_etcd_servers(places, True, 0)
     assert manifest.read_text() == MANIFEST

@@ -258,10 +258,12 @@ def test_expired_kubelet_client_certificate_is_replaced_behind_its_symlink(
     with pytest.raises(
         renewal.RenewalError, match="the kubeconfig lacks a client certificate or key"
     ):
-        renewal.let_in(places, "")
+        renewal.install_kubelet_certificate(places, "")
 
     data = base64.b64encode(pems[100].read_bytes()).decode()
-    renewal.let_in(places, f"client-certificate-data: {data}\nclient-key-data: a2V5\n")
+    renewal.install_kubelet_certificate(
+        places, f"client-certificate-data: {data}\nclient-key-data: a2V5\n"
+    )
 
     assert current.is_symlink()
     assert (file.read_text(), file.stat().st_mode & 0o777) == (f"{pems[100].read_text()}key", 0o600)

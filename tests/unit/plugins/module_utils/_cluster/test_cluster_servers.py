@@ -479,8 +479,8 @@ def test_last_error_is_extracted_from_the_pod_log(tmp_path, lines, words):
     text = "".join(f"2026-11-30T09:00:00.1Z stderr F {line}\n" for line in lines)
     (folder / "3.log").write_text(text, encoding="utf-8")
 
-    assert static_pod.last_words("kube-apiserver", str(tmp_path)) == words
-    assert static_pod.last_words("kube-scheduler", str(tmp_path)) is None
+    assert static_pod.exit_message("kube-apiserver", str(tmp_path)) == words
+    assert static_pod.exit_message("kube-scheduler", str(tmp_path)) is None
 
 
 def test_last_error_is_extracted_from_a_docker_json_log(tmp_path):
@@ -491,4 +491,4 @@ def test_last_error_is_extracted_from_a_docker_json_log(tmp_path):
     logged = [json.dumps({"log": line, "stream": "stderr", "time": "2026"}) for line in lines]
     (folder / "0.log").write_text("\n".join(['{"log":"cut', *logged]), encoding="utf-8")
 
-    assert static_pod.last_words("kube-apiserver", str(tmp_path)) == "Error: unknown flag: --x"
+    assert static_pod.exit_message("kube-apiserver", str(tmp_path)) == "Error: unknown flag: --x"

@@ -150,7 +150,7 @@ def test_remote_tmp_is_checked_at_its_nearest_existing_parent(tmp_path, monkeypa
 def test_temporary_directory_check_leaves_no_file(monkeypatch, tmp_path):
     monkeypatch.setenv("TMPDIR", str(tmp_path))
 
-    storage.room_for_modules()
+    storage.check_temp_space()
 
     assert list(tmp_path.iterdir()) == []
 
@@ -166,7 +166,7 @@ def test_file_system_without_o_tmpfile_is_supported(monkeypatch):
     monkeypatch.setattr(os, "open", without)
     monkeypatch.setattr(tempfile, "tempdir", None)
 
-    storage.room_for_modules()
+    storage.check_temp_space()
 
 
 def test_full_temporary_directory_raises(monkeypatch):
@@ -177,4 +177,4 @@ def test_full_temporary_directory_raises(monkeypatch):
     monkeypatch.setattr(tempfile, "tempdir", None)
 
     with pytest.raises(OSError, match=r"full|No usable temporary directory"):
-        storage.room_for_modules()
+        storage.check_temp_space()

@@ -27,15 +27,15 @@ def mistakes(checks: object, thresholds: object = None) -> list[str]:
 
 
 def test_defaults_apply_if_nothing_is_configured() -> None:
-    assert levels.read(None, None) == levels.Wishes({}, {"wait_ms": 10.0, "memory_mb": 1500.0})
+    assert levels.read(None, None) == levels.Overrides({}, {"wait_ms": 10.0, "memory_mb": 1500.0})
 
 
 def test_false_means_off_and_a_numeric_string_is_a_threshold() -> None:
-    wishes = levels.read(
+    overrides = levels.read(
         {"sudo_slow": False, "zone_loss": "off", "even_etcd": "warn"}, {"wait_ms": "20"}
     )
-    assert wishes.levels == {"sudo_slow": "off", "zone_loss": "off", "even_etcd": "warn"}
-    assert wishes.thresholds == {"wait_ms": 20.0, "memory_mb": 1500.0}
+    assert overrides.levels == {"sudo_slow": "off", "zone_loss": "off", "even_etcd": "warn"}
+    assert overrides.thresholds == {"wait_ms": 20.0, "memory_mb": 1500.0}
 
 
 def test_all_errors_are_reported_together() -> None:
@@ -116,11 +116,13 @@ def test_kubespray_assertion_can_have_a_level() -> None:
 
 
 def test_waiver_sets_the_level_to_warn() -> None:
-    wishes = levels.read({"sudo_slow": "off", "zone_loss": "block", "swap_on": "warn"}, None)
-    assert levels.with_waivers(wishes, ["memory_low", "sudo_slow", "swap_on", "stop_if_new"]) == (
-        {**wishes.levels, "memory_low": "warn"},
+    overrides = levels.read({"sudo_slow": "off", "zone_loss": "block", "swap_on": "warn"}, None)
+    assert levels.with_waivers(
+        overrides, ["memory_low", "sudo_slow", "swap_on", "stop_if_new"]
+    ) == (
+        {**overrides.levels, "memory_low": "warn"},
         [],
     )
-    assert levels.with_waivers(wishes, ["zone_loss"])[1] == [
+    assert levels.with_waivers(overrides, ["zone_loss"])[1] == [
         "k8n_checks: zone_loss is set to block, but k8n_waivers waives it; keep one of the two."
     ]

@@ -63,7 +63,7 @@ def test_keyscan_error_is_sanitised_and_truncated(path):
 
     found = find(path, [N3], True, None, lambda _argv, _seconds: ("", f"# banner\n{evil}\n"))
 
-    [(_target, said)] = found.silent
+    [(_target, said)] = found.unanswered
     assert said == "read (10.1.1.3): ?]0;OWNED??[2J?" + "x" * 68
 
 
@@ -75,7 +75,7 @@ def test_no_key_is_scanned_unless_trust_is_enabled(path):
         "only adds\n"
         "# to this file.\n"
     )
-    assert (found.added, found.silent, found.unknown) == ((), (), (N1, N2))
+    assert (found.added, found.unanswered, found.unknown) == ((), (), (N1, N2))
     assert network.asked == []
 
 
@@ -86,7 +86,7 @@ def test_trust_on_first_use_adds_one_key_per_host(path):
         "to this file.\n" + line("10.1.1.1", ED1) + line("[10.1.1.2]:2222", ECDSA1)
     )
     assert found.added == ((N1, ED1), (N2, ECDSA1))
-    assert found.silent == ((N3, "read (10.1.1.3): No route to host"),)
+    assert found.unanswered == ((N3, "read (10.1.1.3): No route to host"),)
     assert found.unknown == (N3,)
     assert sorted(network.asked)[0] == [
         "ssh-keyscan", "-T", "10", "-p", "22", "-t", "ed25519,ecdsa,rsa", "--", "10.1.1.1",
@@ -136,7 +136,7 @@ def test_jump_host_login_failure_is_attributed_to_the_jump_host(path):
     found = find(
         path, [behind], True, None, lambda _argv, _seconds: ("", "Permission denied (publickey).\n")
     )
-    assert found.silent == (
+    assert found.unanswered == (
         (behind, "ssh://admin@198.51.100.7:22 says: Permission denied (publickey)."),
     )
 

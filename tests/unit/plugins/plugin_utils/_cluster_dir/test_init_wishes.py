@@ -9,12 +9,12 @@ from __future__ import annotations
 import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
+    inventory_options,
     names,
     nodes,
     options,
     questions,
     record,
-    wishes,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.mistakes import InitError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.record import Record
@@ -41,11 +41,11 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.record im
     ],
 )  # fmt: skip
 def test_init_options_are_converted_to_inventory_options(given, wanted):
-    assert wishes.options(given) == wanted
+    assert inventory_options.options(given) == wanted
 
 
 def test_empty_options_are_dropped():
-    assert wishes.given({"a": "", "b": [], "c": None, "d": {}, "e": 0, "f": "x"}) == {
+    assert inventory_options.given({"a": "", "b": [], "c": None, "d": {}, "e": 0, "f": "x"}) == {
         "e": 0,
         "f": "x",
     }
@@ -53,7 +53,7 @@ def test_empty_options_are_dropped():
 
 def test_all_malformed_options_are_reported_together():
     with pytest.raises(InitError) as raised:
-        wishes.options({"user": "a b", "port": "70000", "zones": "rack1", "etcd": 3})
+        inventory_options.options({"user": "a b", "port": "70000", "zones": "rack1", "etcd": 3})
     assert raised.value.mistakes == (
         "k8n_user: 'a b' is not a valid SSH user; expected the name of a user on the hosts, such as admin.",
         "k8n_port: '70000' is not a port; expected 1 to 65535.",
@@ -62,7 +62,7 @@ def test_all_malformed_options_are_reported_together():
 
 
 def test_inventory_errors_use_the_k8n_variable_names():
-    assert wishes.renamed(
+    assert inventory_options.renamed(
         ["nodes, item 1: x", "control_plane: x", "etcd_placement: x", "bastion: x", "zones, a: x"]
     ) == [
         "k8n_nodes, item 1: x", "k8n_control_plane: x", "etcd_placement: x", "k8n_jump_host: x", "k8n_zones, a: x",
@@ -122,7 +122,7 @@ def test_options_are_rejected_if_the_inventory_is_not_rewritten(inventory):
 
 def test_valid_options_are_kept_alongside_errors():
     given = {"port": "0", "naming": "n{index}", "zones": "a"}
-    assert wishes.sound(given) == (
+    assert inventory_options.split_valid(given) == (
         {"naming": "n{index}"},
         [
             "k8n_port: '0' is not a port; expected 1 to 65535.",
@@ -197,6 +197,6 @@ def test_prompt_repeats_until_the_answer_is_valid():
     }
     assert person.told == ["- k8n_port: '0' is not a port; expected 1 to 65535."]
     assert len(person.asked) == 9
-    assert Person(False).answers(dict.fromkeys(wishes.VARIABLES, "x")) == dict.fromkeys(
-        wishes.VARIABLES, "x"
+    assert Person(False).answers(dict.fromkeys(inventory_options.VARIABLES, "x")) == dict.fromkeys(
+        inventory_options.VARIABLES, "x"
     )

@@ -10,14 +10,14 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes im
     Mistakes,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.selection import (
+    RoleRequest,
     Roles,
-    Wishes,
     check_counts,
     check_even,
     choose_roles,
 )
 
-STACKED = Wishes(
+STACKED = RoleRequest(
     control_plane=1,
     etcd=None,
     etcd_placement="near_control_plane",
@@ -28,18 +28,18 @@ STACKED = Wishes(
 AUTO = STACKED._replace(workers=None, dedicated_etcd_from=5, dedicated_control_plane_from=8)
 
 
-def choose(wishes: Wishes, zones: str) -> Roles:
+def choose(wanted: RoleRequest, zones: str) -> Roles:
     """Choose the roles for a list of hosts. `zones` has one letter per host, which names its zone."""
     mistakes = Mistakes()
-    roles = choose_roles(wishes, list(zones), mistakes)
+    roles = choose_roles(wanted, list(zones), mistakes)
     mistakes.raise_if_any()
     assert roles is not None
     return roles
 
 
-def refusal(wishes: Wishes, zones: str) -> str:
+def refusal(wanted: RoleRequest, zones: str) -> str:
     with pytest.raises(IpListError) as caught:
-        choose(wishes, zones)
+        choose(wanted, zones)
     return str(caught.value)
 
 
@@ -127,12 +127,12 @@ def test_workers_option_selects_the_workers(
 
 
 def test_exclude_both_excludes_control_plane_and_etcd_hosts() -> None:
-    wishes = STACKED._replace(workers="exclude_both", control_plane=[4], etcd_placement="first")
-    assert choose(wishes, "aaaaa").workers == [3]
+    wanted = STACKED._replace(workers="exclude_both", control_plane=[4], etcd_placement="first")
+    assert choose(wanted, "aaaaa").workers == [3]
 
 
 @pytest.mark.parametrize(
-    ("wishes", "zones", "message"),
+    ("wanted", "zones", "message"),
     [
         (
             STACKED._replace(workers="exclude_control_plane"),
@@ -166,8 +166,8 @@ def test_exclude_both_excludes_control_plane_and_etcd_hosts() -> None:
         ),
     ],
 )
-def test_impossible_layout_is_rejected(wishes: Wishes, zones: str, message: str) -> None:
-    assert refusal(wishes, zones) == message
+def test_impossible_layout_is_rejected(wanted: RoleRequest, zones: str, message: str) -> None:
+    assert refusal(wanted, zones) == message
 
 
 def test_auto_layout_below_the_thresholds_is_stacked() -> None:

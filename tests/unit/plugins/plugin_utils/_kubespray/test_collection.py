@@ -239,4 +239,4 @@ def test_error_suggests_activating_the_installation_in_the_current_directory(
     ],
 )
 def test_k8s_cluster_group_is_added_as_kubespray_does(given, made):
-    assert groups.with_made(given) == made
+    assert groups.with_k8s_cluster(given) == made

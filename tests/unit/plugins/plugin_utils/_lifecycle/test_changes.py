@@ -156,7 +156,7 @@ def test_interrupted_tagged_run_resumes_with_the_same_tags(root: Path) -> None:
     """The interrupted run has changed some hosts, so they appear to have drifted."""
     before, now = set_to(root), set_to(root, max_pods=2)
     saved = planned(cluster(), changed=found(now, before))
-    left = planned(cluster(), changed=found(now, before, ["b"])).left_of(saved)
+    left = planned(cluster(), changed=found(now, before, ["b"])).remainder_of(saved)
     assert left is not None
     assert left.steps == saved.steps
 
@@ -200,7 +200,7 @@ def test_planned_full_run_also_applies_changed_settings(root: Path) -> None:
     # Drop the add step, because the recorded cluster never gains the host.
     left = left._replace(steps=left.steps[1:])
     assert len(left.steps) == 1
-    assert left.left_of(model.read(saved.text())) == left
+    assert left.remainder_of(model.read(saved.text())) == left
 
 
 def test_scale_step_applies_no_changed_settings(root: Path) -> None:
@@ -227,7 +227,7 @@ def test_a_forced_full_run_does_not_resume_a_narrow_plan(root):
     changed = found(set_to(root, max_pods=2), set_to(root))
     full = planned(cluster(), changed=changed._replace(full_run=True))
     assert full.steps[0].is_whole_run
-    assert full.left_of(planned(cluster(), changed=changed)) is None
+    assert full.remainder_of(planned(cluster(), changed=changed)) is None
 
 
 def with_two_api_servers(root, **settings):

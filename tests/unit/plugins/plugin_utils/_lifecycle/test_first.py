@@ -50,7 +50,7 @@ def test_new_first_host_is_recorded_so_that_the_plan_can_resume(tmp_path: Path) 
     assert run.run(saved, [], tmp_path, lambda words: words[0] == "k8n.cluster.kubespray", print)
     now = planned(inventory, known=deployed.read(tmp_path, Mistakes()))
     assert now.steps == saved.steps[1:]
-    assert now.left_of(saved) == now
+    assert now.remainder_of(saved) == now
 
 
 def test_first_host_is_kept_if_workers_use_no_other_api_server() -> None:

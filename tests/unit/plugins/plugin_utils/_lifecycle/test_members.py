@@ -179,7 +179,7 @@ def test_interrupted_replacement_resumes_at_the_add_step() -> None:
         inventory = with_members(ONE, HEAD, NEW, found=found)
         now = plan(inventory, ONE, HEAD, NEW)
         assert titles(now) == [f"Add {NEW} to etcd"]
-        assert now.left_of(model.read(saved.text())) == now
+        assert now.remainder_of(model.read(saved.text())) == now
 
 
 def test_removed_member_can_be_added_again() -> None:

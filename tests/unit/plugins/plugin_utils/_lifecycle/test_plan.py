@@ -88,7 +88,7 @@ def test_plan_for_two_workers_resumes_after_one_has_joined() -> None:
     silent = {other: {"etcd": None, "kubernetes": None}}
     saved = planned(cluster([*HOSTS, NEW, other], silent))
     now = planned(cluster([*HOSTS, NEW, other], {**silent, **with_worker()}))
-    assert now.left_of(saved) == now
+    assert now.remainder_of(saved) == now
     assert now.steps[0].effects[1:] == (
         Fix(
             f"Already in the cluster, but the join was not recorded as complete: {NEW}.",
@@ -354,11 +354,11 @@ def test_reset_host_that_looks_dead_is_removed_as_planned() -> None:
         planned(cluster(found=with_worker(ready)), {NEW: DRAIN}, known=record(NEW))
         for ready in ("True", "Unknown")
     )
-    left = now.left_of(saved)
+    left = now.remainder_of(saved)
     assert left is not None
     assert left.steps == saved.steps
     # A host that was planned as dead is not drained or reset without a new, reviewed plan.
-    assert saved.left_of(now) is None
+    assert saved.remainder_of(now) is None
 
 
 def test_saved_plan_matches_only_its_own_remaining_steps() -> None:
@@ -367,13 +367,13 @@ def test_saved_plan_matches_only_its_own_remaining_steps() -> None:
     assert [step.what for step in saved.steps] == ["add", "remove"]
     for left in range(3):
         rest = saved._replace(steps=saved.steps[left:])
-        assert rest.left_of(saved) == rest
+        assert rest.remainder_of(saved) == rest
     # Changed effects, such as pod counts, do not invalidate the plan.
     later = tuple(replace(step, effects=("5 pods",)) for step in saved.steps)
-    assert saved._replace(steps=later).left_of(saved) == saved._replace(steps=later)
-    assert saved._replace(steps=saved.steps[:1]).left_of(saved) is None
-    assert saved._replace(digest="other").left_of(saved) is None
-    assert saved.left_of(saved._replace(steps=saved.steps[1:])) is None
+    assert saved._replace(steps=later).remainder_of(saved) == saved._replace(steps=later)
+    assert saved._replace(steps=saved.steps[:1]).remainder_of(saved) is None
+    assert saved._replace(digest="other").remainder_of(saved) is None
+    assert saved.remainder_of(saved._replace(steps=saved.steps[1:])) is None
 
 
 @pytest.mark.parametrize("what", ["lost", "bound"])
@@ -383,8 +383,8 @@ def test_saved_plan_is_out_of_date_if_more_would_be_lost(what: str) -> None:
         planned(cluster(found=with_worker()), {NEW: each}, known=record(NEW))
         for each in (DRAIN, drain)
     )
-    assert now.left_of(model.read(saved.text())) is None
-    assert saved.left_of(model.read(now.text())) == saved
+    assert now.remainder_of(model.read(saved.text())) is None
+    assert saved.remainder_of(model.read(now.text())) == saved
 
 
 def test_the_steps_run_in_order_and_stop_at_the_first_that_fails(tmp_path: Path) -> None:

@@ -137,5 +137,5 @@ def test_resumed_renewal_skips_finished_hosts() -> None:
     saved, now = (
         planned(cluster(found=found)) for found in (both, certificate(HOSTS[1], KUBELET, 20))
     )
-    assert now.left_of(model.read(saved.text())) == now
-    assert saved.left_of(now) is None
+    assert now.remainder_of(model.read(saved.text())) == now
+    assert saved.remainder_of(now) is None

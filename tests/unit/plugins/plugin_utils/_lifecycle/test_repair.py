@@ -41,7 +41,7 @@ def test_a_repair_is_a_snapshot_and_a_deploy_and_resumes():
         ["k8n.cluster.deploy"],
     ]
     rest = planned(cluster(), changed=requested({HEAD: [KUBELET]}))
-    assert rest.left_of(model.read(saved.text())) == rest
+    assert rest.remainder_of(model.read(saved.text())) == rest
 
 
 def test_an_edited_manifest_needs_kubeadm_and_a_missing_one_a_manual_command():

@@ -78,7 +78,7 @@ def test_new_step_kind_needs_only_its_class_and_a_list_entry(monkeypatch, tmp_pa
     )
     model.STATE.write(tmp_path, made.text())
     saved = model.STATE.read(tmp_path)
-    assert made.left_of(saved) == saved
+    assert made.remainder_of(saved) == saved
 
     command, output = ["k8n.cluster.reboot", "--limit", HEAD], []
     assert run.run(saved, [], tmp_path, lambda each: int(each == command), output.append) == 1

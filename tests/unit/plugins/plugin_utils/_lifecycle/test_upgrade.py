@@ -170,7 +170,7 @@ def test_each_outdated_etcd_member_gets_its_own_run(tmp_path: Path) -> None:
     said = json.loads(json.dumps(RECORDED["whole"][done]))
     said["etcd"]["status"]["version"] = RELEASE.etcd
     now = planned(cluster(found={done: said}))
-    assert now.left_of(model.read(planned().text())) == now
+    assert now.remainder_of(model.read(planned().text())) == now
     assert now.steps[0].first_run[0] == "k8n.cluster.preflight_with_facts"
     snapshot, *runs = commands(now.steps[0], [], tmp_path)
     assert snapshot == SNAPSHOT
@@ -450,9 +450,9 @@ def test_interrupted_upgrade_matches_its_saved_plan(tmp_path: Path) -> None:
     assert f"An interrupted upgrade resumes: Kubernetes 1.36.0 is already on {LAST}." in (
         now.steps[-1].effects
     )
-    assert now.left_of(model.read(saved.text())) == now
+    assert now.remainder_of(model.read(saved.text())) == now
     # A plan is out of date if someone has since started a pod that no controller recreates.
-    assert saved.left_of(now) is None
+    assert saved.remainder_of(now) is None
 
 
 def test_nodes_are_uncordoned_after_a_failed_upgrade(tmp_path: Path) -> None:

@@ -54,7 +54,7 @@ def executed(plan, folder, failures=0, **report):
 
 def test_resume_skips_finished_nodes_and_keeps_the_users_cordon(tmp_path):
     plan = resumed(operation.Upgrade(done=[HEAD], waves=ORDER), [HEAD, ONE], [ONE, TWO], [ONE])
-    assert plan.left_of(model.read(planned(release=SAME_ETCD).text())) == plan
+    assert plan.remainder_of(model.read(planned(release=SAME_ETCD).text())) == plan
     assert executed(plan, tmp_path) == (0, [f"{ONE},{TWO}"], [ONE])
 
 

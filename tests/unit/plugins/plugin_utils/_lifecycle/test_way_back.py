@@ -121,9 +121,9 @@ def test_only_the_snapshot_that_was_planned_is_restored() -> None:
         == f"etcd is restored from {ARCHIVE}. ALL CHANGES SINCE THAT SNAPSHOT ARE LOST."
     )
     (saved,) = model.read(model.Plan((step,), (), "", "").text()).steps
-    assert step.left_of(saved) == step
-    assert step_for(inventory, Path("/older.tar.gz")).left_of(saved) is None
-    assert step.left_of(step_for(without(ONE, TWO, up=True))) is None
+    assert step.remainder_of(saved) == step
+    assert step_for(inventory, Path("/older.tar.gz")).remainder_of(saved) is None
+    assert step.remainder_of(step_for(without(ONE, TWO, up=True))) is None
     assert planning.of_etcd(inventory, record(), None) is None
 
 

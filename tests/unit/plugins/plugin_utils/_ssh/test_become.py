@@ -12,12 +12,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.become import (
     Secret,
     knows_wrapped_prompt,
     logs_in_as_root,
-    sudo_way,
+    sudo_settings,
 )
 
 
 def find(active=None, method="sudo", prompted=None, variables=None, template=lambda value: value):
-    return sudo_way(active, method, prompted, variables or {}, template).password
+    return sudo_settings(active, method, prompted, variables or {}, template).password
 
 
 @pytest.fixture(autouse=True)
@@ -95,7 +95,7 @@ def test_secret_is_masked_in_repr_but_not_in_json():
 
 
 def command(**variables):
-    return sudo_way(None, "sudo", None, variables, lambda value: value).command
+    return sudo_settings(None, "sudo", None, variables, lambda value: value).command
 
 
 def test_sudo_command_matches_ansibles_without_the_non_interactive_flag():
@@ -107,9 +107,9 @@ def test_sudo_command_matches_ansibles_without_the_non_interactive_flag():
         "-E",
         "--preserve-env=A",
     ]
-    assert sudo_way(None, "su", None, {"ansible_become_exe": "x"}, lambda value: value).command == [
-        "sudo"
-    ]
+    assert sudo_settings(
+        None, "su", None, {"ansible_become_exe": "x"}, lambda value: value
+    ).command == ["sudo"]
 
 
 def test_sudo_rs_prompt_support_is_detected_from_ansibles_plugin(monkeypatch):

@@ -12,7 +12,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     problem_of,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.unreachable import (
-    lines_said,
+    relevant_lines,
     unreachable,
 )
 
@@ -198,7 +198,7 @@ def test_missing_private_key_is_mentioned_only_for_a_denied_login():
 def test_hostile_output_lines_are_sanitised_and_truncated():
     text = "one \x1b[2J two\n\n   \nShared connection to n1 closed.\r\n" + "x" * 5_000_000
 
-    assert lines_said(text) == ["one [2J two", "x" * 200]
+    assert relevant_lines(text) == ["one [2J two", "x" * 200]
 
 
 # SEVERAL has OpenSSH output, in which follow-up errors may hide the cause, with the expected cause and part of the fix.

@@ -126,21 +126,21 @@ def test_unknown_waiver_id_is_reported_with_a_suggestion() -> None:
     ],
 )
 def test_ignore_assert_errors_as_an_extra_variable_is_rejected(given: object, said: str) -> None:
-    assert decide.switch_given(given, decide.decide([PASSING], [])) == said
+    assert decide.extra_var_error(given, decide.decide([PASSING], [])) == said
 
 
 def test_message_does_not_claim_success_if_a_check_is_unknown() -> None:
-    assert decide.switch_given(0, decide.decide([PASSING, UNKNOWN], [])).endswith(
+    assert decide.extra_var_error(0, decide.decide([PASSING, UNKNOWN], [])).endswith(
         "Remove this option; no check that can be evaluated before the run fails on this cluster."
     )
 
 
 def test_ignore_assert_errors_message_points_to_the_waivers() -> None:
-    assert decide.switch_given(True, decide.decide([FAILING], [])).endswith(
+    assert decide.extra_var_error(True, decide.decide([FAILING], [])).endswith(
         "Remove this option; use the waivers shown above to skip only the failing checks."
     )
     waived = decide.decide([FAILING], [waiver("small")])
-    assert decide.switch_given(False, waived) == (
+    assert decide.extra_var_error(False, waived) == (
         "-e ignore_assert_errors=False would override k8n_waivers. Remove this option; your k8n_waivers already "
         "cover every failing check on this cluster."
     )
@@ -189,7 +189,7 @@ def test_no_waiver_is_offered_if_host_facts_are_missing() -> None:
         "Kubespray does not start: 1 of its checks would stop it and 1 cannot be evaluated before the run, and no "
         "waiver covers them. First fix fact gathering on n2, n3; see the failed task above."
     )
-    assert decide.switch_given(True, decision).endswith(
+    assert decide.extra_var_error(True, decision).endswith(
         "Remove this option; first fix the failures in the report above."
     )
 
@@ -299,7 +299,7 @@ def test_one_waiver_covers_all_assertions_with_the_same_alias(name: str) -> None
 
 def test_assertions_with_the_same_alias_share_one_report_entry() -> None:
     decision = decide.decide(SMALL, [])
-    assert decision.in_the_way == ["memory_low"]
+    assert decision.blocking_names == ["memory_low"]
     assert text.audit(SMALL, decision, "2.31.0", 200) == (
         "KUBESPRAY'S OWN CHECKS: Kubespray 2.31.0 has 2 that ignore_assert_errors would switch off. 0 pass, 0 do not "
         "apply here, 2 fail.\n"
@@ -352,10 +352,10 @@ def level(check: str, *hosts: str) -> Waiver:
 
 def test_k8n_checks_level_waives_a_failure_only_on_its_hosts() -> None:
     assert decide.decide(SMALL, [level("memory_low", "n1", "n3")]).ignore_assert_errors
-    assert decide.decide(SMALL, [level("memory_low", "n3")]).in_the_way == ["memory_low"]
-    assert decide.decide([FAILING], [level("small", "n1")]).in_the_way == ["small"]
+    assert decide.decide(SMALL, [level("memory_low", "n3")]).blocking_names == ["memory_low"]
+    assert decide.decide([FAILING], [level("small", "n1")]).blocking_names == ["small"]
     accepted = decide.decide(SMALL, [level("memory_low", "n1")])
-    assert decide.switch_given(False, accepted).endswith(
+    assert decide.extra_var_error(False, accepted).endswith(
         "your k8n_checks already cover every failing check on this cluster."
     )
 

@@ -82,7 +82,9 @@ def test_addresses_are_chosen_from_inventory_variables(addresses, bind, address,
     ],
 )
 def test_host_without_python_is_rejected(probe):
-    with pytest.raises(targets.NoWayError, match=r"^node_probe found no Python on the host$"):
+    with pytest.raises(
+        targets.AgentUnavailableError, match=r"^node_probe found no Python on the host$"
+    ):
         peer(probe)
 
 

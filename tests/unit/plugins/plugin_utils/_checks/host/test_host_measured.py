@@ -61,7 +61,7 @@ def login(**values: Any) -> dict[str, Any]:
         ),
         *(
             SudoRuns(Finding(status, [0.5], reason), Login("server", []), "n1", True)
-            for status, reason in _sudo._SAYINGS.values()
+            for status, reason in _sudo._KNOWN_ERRORS.values()
         ),
     ],
 )  # fmt: skip

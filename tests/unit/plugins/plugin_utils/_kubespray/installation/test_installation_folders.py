@@ -103,23 +103,23 @@ def test_active_run_is_detected_on_macos(
     monkeypatch.setattr(folders, "_PROCESSES", Path("/nowhere"))
     mark = folders.run(os.getpid())
     folders.make(directory, release, mark)
-    assert folders.is_at_work(release)
+    assert folders.is_being_installed(release)
     with subprocess.Popen(["true"]) as ended:
         pass
     for other in (mark.replace(":", ";"), folders.run(ended.pid)):
         (release / folders.MARK).write_text(other)
-        assert not folders.is_at_work(release)
+        assert not folders.is_being_installed(release)
 
 
 def test_run_is_active_only_while_its_process_exists(directory: Path, release: Path) -> None:
-    assert not folders.is_at_work(release)
+    assert not folders.is_being_installed(release)
     folders.make(directory, release, MARK)
-    assert folders.is_at_work(release)
+    assert folders.is_being_installed(release)
     # The PID of an exited process can be reused.
     (release / folders.MARK).write_text(f"{os.getpid()} 1")
-    assert not folders.is_at_work(release)
+    assert not folders.is_being_installed(release)
     with subprocess.Popen(["true"]) as ended:
         pass
     for mark in (f"{ended.pid} 5", f"{ended.pid} ", "", "x", "-1 1", "0 ", "\xff", "9" * 5000):
         (release / folders.MARK).write_text(mark, encoding="utf-8")
-        assert not folders.is_at_work(release)
+        assert not folders.is_being_installed(release)

@@ -201,7 +201,7 @@ def test_an_addon_image_that_cannot_be_fetched_is_named(monkeypatch, tmp_path):
     monkeypatch.setattr(files, "_curl", lambda _url, path: path.write_text("  image: redis:7\n"))
     monkeypatch.setattr(wanted, "run", lambda *_argv: "")
     monkeypatch.setattr(images, "run", skopeo)
-    monkeypatch.setattr(make, "closed", lambda *_arguments: {})
+    monkeypatch.setattr(make, "offline_overrides", lambda *_arguments: {})
     listed = {
         name: {"enabled": True, "file": True, "url": f"http://a/{name}"}
         for name in ("kubeadm", "argocd_install")

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import downloads
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.public import (
-    closed,
+    offline_overrides,
     public,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
@@ -64,7 +64,7 @@ PUBLIC = [
         # Kubespray's sample inventory overrides each file's URL rather than each server's.
         {**PLACES, "etcd_download_url": "{{ files_repo }}/github.com/etcd.tar.gz"},
     ],
-    ids=["nothing set", "a bundle served", "a closed place of one's own"],
+    ids=["nothing set", "a bundle served", "the user's own offline settings"],
 )
 def test_bundle_downloads_from_the_public_urls(
     write: Callable[..., Path], values: Make, inventory: dict[str, Any]
@@ -72,7 +72,7 @@ def test_bundle_downloads_from_the_public_urls(
     root = write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})
     found = public(values(**inventory), root)
     assert addresses(found) == PUBLIC
-    assert closed(found, root) == OFFLINE
+    assert offline_overrides(found, root) == OFFLINE
 
 
 def test_offline_mirror_uses_the_same_paths_as_the_public_urls(
@@ -92,7 +92,9 @@ def test_custom_online_mirror_is_used_for_the_bundle(
     root = write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})
     found = public(values(github_url="https://mirror.example.com/github", **PLACES), root)
     assert addresses(found)[0] == "https://mirror.example.com/github/etcd.tar.gz"
-    assert closed(found, root)["github_url"] == "{{ files_repo }}/mirror.example.com/github"
+    assert (
+        offline_overrides(found, root)["github_url"] == "{{ files_repo }}/mirror.example.com/github"
+    )
 
 
 @pytest.mark.parametrize(
@@ -108,7 +110,7 @@ def test_custom_mirror_becomes_an_offline_path_without_credentials(
 ) -> None:
     root = write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})
     found = values(github_url=own, my_mirror="https://me:s3cret@mirror.example.com")
-    assert closed(found, root) == {
+    assert offline_overrides(found, root) == {
         **OFFLINE,
         "github_url": "{{ files_repo }}/mirror.example.com/github",
     }

@@ -495,7 +495,7 @@ def test_registry_is_parsed_from_the_image_name(image: object, host: str | None)
     ],
 )
 def test_credentials_are_stripped_from_urls(url: object, shown: str | None) -> None:
-    assert downloads.without_login(url) == shown
+    assert downloads.without_credentials(url) == shown
 
 
 def test_invalid_registry_names_are_reported_with_a_correction(values: Make) -> None:
@@ -672,11 +672,13 @@ GOOD_MIRROR = {
 def test_malformed_containerd_mirrors_are_reported(values: Make, given: object, said: str) -> None:
     found = values(container_manager="containerd", containerd_registries_mirrors=given)
 
-    assert images.misshapen(found) == said
+    assert images.mirrors_format_error(found) == said
     problems = wrong.judge([], {}, GOOD, said).problems
     assert [problem["id"] for problem in problems] == (["registry_invalid"] if said else [])
     assert (
-        images.misshapen(values(container_manager="crio", containerd_registries_mirrors=given))
+        images.mirrors_format_error(
+            values(container_manager="crio", containerd_registries_mirrors=given)
+        )
         == ""
     )
 

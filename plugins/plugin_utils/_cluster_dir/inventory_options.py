@@ -39,7 +39,7 @@ def given(values: Mapping[str, Any]) -> dict[str, Any]:
     return {name: value for name, value in values.items() if value not in (None, "", [], {})}
 
 
-def sound(requested: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
+def split_valid(requested: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
     """Split the options into valid ones and errors, so that one run reports every error."""
     found: dict[str, Any] = {}
     mistakes: list[str] = []
