@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._report.html import pa
 from playwright.sync_api import Browser, Page, sync_playwright
 
 ROOT = Path(__file__).resolve().parents[2]
-SAMPLE = runpy.run_path(str(ROOT / "tests/unit/plugins/plugin_utils/_report/preflight_sample.py"))
+SAMPLE = runpy.run_path(str(ROOT / "tests/unit/preflight_sample.py"))
 # Chromium's sandbox does not work as root. The other flags disable its background network requests.
 ARGUMENTS = [
     "--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking",

@@ -44,7 +44,7 @@
 - file: plugins/plugin_utils/_lifecycle/recovery/steps/restore.py
   find: "len(sources) >= majority"
   put: "len(sources) > majority"
-  tests: [plugins/plugin_utils/_lifecycle/test_way_back.py]
+  tests: [plugins/plugin_utils/_lifecycle/test_etcd_recovery_plan.py]
 - file: plugins/plugin_utils/_lifecycle/recovery/planning.py
   find: "if found or diagnosis.blocks:"
   put: "if found:"
@@ -68,7 +68,7 @@
 - file: plugins/plugin_utils/_checks/settings/kept.py
   find: "if [*planned.get(group, ())] != [*wanted.groups[group]]"
   put: "if group not in planned"
-  tests: [plugins/plugin_utils/_checks/settings/test_kept.py]
+  tests: [plugins/plugin_utils/_checks/settings/test_inventory_drift.py]
 - file: plugins/module_utils/_cluster/renewal.py
   find: "if new != old:"
   put: "if {*new.values()}.isdisjoint(old.values()):"
@@ -92,11 +92,11 @@
 - file: plugins/plugin_utils/_checks/settings/kept.py
   find: "elif runs and runs != wanted.kubernetes:"
   put: "elif runs and runs > wanted.kubernetes:"
-  tests: [plugins/plugin_utils/_checks/settings/test_kept.py]
+  tests: [plugins/plugin_utils/_checks/settings/test_inventory_drift.py]
 - file: plugins/plugin_utils/_checks/settings/kept.py
   find: "if group == ETCD or not kept or"
   put: "if group == ETCD or"
-  tests: [plugins/plugin_utils/_checks/settings/test_kept.py]
+  tests: [plugins/plugin_utils/_checks/settings/test_inventory_drift.py]
 - file: plugins/plugin_utils/_checks/host/system.py
   find: "if total < (least or 0)}"
   put: "if total <= (least or 0)}"
@@ -339,11 +339,11 @@
 - file: playbooks/tasks/judge.yml
   find: "delegate_facts: true"
   put: "delegate_facts: false"
-  tests: [playbooks/test_whose_word.py]
+  tests: [playbooks/test_untrusted_facts.py]
 - file: playbooks/plan.yml
   find: "    k8n_apply: false\n"
   put: ""
-  tests: [playbooks/test_whose_word.py]
+  tests: [playbooks/test_untrusted_facts.py]
 
 # The mirror checks for air-gapped environments.
 - file: plugins/module_utils/_host/mirror.py
@@ -357,7 +357,7 @@
 - file: plugins/plugin_utils/_lifecycle/upgrades/route.py
   find: "if first[:2] < minor < last[:2])"
   put: "if first[:2] < minor < last[:2] and minor[1] % 2)"
-  tests: [plugins/plugin_utils/_lifecycle/test_route.py]
+  tests: [plugins/plugin_utils/_lifecycle/test_upgrade_route.py]
 - file: plugins/plugin_utils/_lifecycle/upgrades/releases.py
   find: "given[each.name] not in unread.NOTHING if"
   put: "given[each.name] is not None if"

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.k8n.cluster.tests.sessions import _inherited
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 # On import, because Ansible reads its configuration when the first test module imports it.
 _inherited.clear_user_settings()
@@ -20,4 +20,4 @@ def _allow_ansible_in_quick_tests(
     request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     if request.node.get_closest_marker("quick"):
-        monkeypatch.setattr(apart, "QUICK", False)
+        monkeypatch.setattr(isolated_ansible, "QUICK", False)

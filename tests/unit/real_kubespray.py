@@ -14,7 +14,7 @@ import subprocess
 import pytest
 
 from ..sessions import _environment
-from .apart import CHECKOUT, QUICK
+from .isolated_ansible import CHECKOUT, QUICK
 
 NAME = _environment.KUBESPRAY
 # If Kubespray is not installed, this is the path that setup would use, and the tests are skipped.

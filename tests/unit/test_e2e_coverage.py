@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import yaml
-from ansible_collections.k8n.cluster.tests.unit.apart import CHECKOUT
+from ansible_collections.k8n.cluster.tests.unit.isolated_ansible import CHECKOUT
 
 
 def test_each_file_is_in_one_weekly_job():

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 DEFINITION = "extensions/execution_environment/execution-environment.yml"
 
 
 def test_definition_pins_the_tested_kubespray() -> None:
-    text = (apart.CHECKOUT / DEFINITION).read_text(encoding="utf-8")
+    text = (isolated_ansible.CHECKOUT / DEFINITION).read_text(encoding="utf-8")
     _ours, kubespray = yaml.safe_load(text)["dependencies"]["galaxy"]["collections"]
     assert (kubespray["name"], kubespray["version"]) == (
         collection.SOURCE,

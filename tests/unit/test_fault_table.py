@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import ASSERTION, DEPLOYED
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.registry import REGISTRY
 from ansible_collections.k8n.cluster.tests.integration.faults import table
-from ansible_collections.k8n.cluster.tests.unit import asserted
+from ansible_collections.k8n.cluster.tests.unit import asserted_findings
 
 FAULTS = table.load()
 SEAMS = table.seams()
@@ -39,7 +39,7 @@ def test_every_preflight_check_has_a_fault_or_names_another_test() -> None:
 @pytest.mark.parametrize("seam", SEAMS, ids=lambda seam: seam["check"])
 def test_check_without_a_fault_is_asserted_in_the_named_test_file(seam: dict[str, str]) -> None:
     source = (table.ROOT / seam["test"]).read_text(encoding="utf-8")
-    assert seam["check"] in asserted.findings(source)
+    assert seam["check"] in asserted_findings.findings(source)
     if "recorded" in seam:
         assert (table.ROOT / seam["recorded"]).is_file()
 
@@ -66,7 +66,7 @@ def test_check_without_a_fault_is_asserted_in_the_named_test_file(seam: dict[str
     ],
 )
 def test_asserted_findings_are_recognized_in_test_source(source: str, wanted: bool) -> None:
-    assert ("a_check" in asserted.findings(source)) is wanted
+    assert ("a_check" in asserted_findings.findings(source)) is wanted
 
 
 def test_host_names_and_addresses_are_unique() -> None:

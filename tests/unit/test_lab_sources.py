@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 LISTED = """\
 http://mirror.example/debian/ bookworm
@@ -30,7 +30,7 @@ deb [signed-by="/usr/share/keyrings/debian-archive-keyring.gpg"] http://mirror.e
 def test_sources_of_another_debian_release_use_the_same_mirror(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, listed: str, written: list[str]
 ) -> None:
-    monkeypatch.syspath_prepend(str(apart.CHECKOUT / "tests" / "lab"))
+    monkeypatch.syspath_prepend(str(isolated_ansible.CHECKOUT / "tests" / "lab"))
     import _debian
 
     apt = tmp_path / "apt-get"

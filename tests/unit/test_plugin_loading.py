@@ -12,7 +12,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.k8n.cluster.tests.unit import apart, plugin_files
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible, plugin_files
 from ansible_collections.k8n.cluster.tests.unit.test_released_names import released_names
 
 pytestmark = pytest.mark.quick
@@ -43,7 +43,7 @@ def test_every_released_module_resolves_with_its_action(tmp_path: Path) -> None:
     names |= plugin_files.redirects("modules").keys()
     assert {"cluster_plan", "node_probe"} <= names
 
-    done = apart.run(tmp_path, [sys.executable, "-c", RESOLVE, *names])
+    done = isolated_ansible.run(tmp_path, [sys.executable, "-c", RESOLVE, *names])
 
     assert done.returncode == 0, done.stdout
     found = {
@@ -64,7 +64,7 @@ def test_every_action_is_in_the_same_folder_as_its_module() -> None:
 
 def test_ansible_doc_lists_only_the_modules_for_users(tmp_path: Path) -> None:
     expected = runpy.run_path(str(plugin_files.ROOT / "docs/generate.py"))["USER_MODULES"]
-    done = apart.ansible(tmp_path, "doc", "-l", "k8n.cluster")
+    done = isolated_ansible.ansible(tmp_path, "doc", "-l", "k8n.cluster")
     assert done.returncode == 0, done.stdout
     listed = [line.split()[0] for line in done.stdout.splitlines() if line.startswith("k8n.")]
     assert listed == [f"k8n.cluster.{name}" for name in expected]

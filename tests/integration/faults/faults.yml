@@ -1263,16 +1263,16 @@ seams:
     test: tests/unit/plugins/plugin_utils/_checks/host/test_download_clients.py
   - check: cluster_member_moved
     why: There has to be a cluster first, or what verify has written of one.
-    test: tests/unit/plugins/plugin_utils/_checks/settings/test_kept.py
+    test: tests/unit/plugins/plugin_utils/_checks/settings/test_inventory_drift.py
   - check: control_plane_left
     why: Likewise.
-    test: tests/unit/plugins/plugin_utils/_checks/settings/test_kept.py
+    test: tests/unit/plugins/plugin_utils/_checks/settings/test_inventory_drift.py
   - check: cluster_setting_changed
     why: Likewise.
-    test: tests/unit/plugins/plugin_utils/_checks/settings/test_kept.py
+    test: tests/unit/plugins/plugin_utils/_checks/settings/test_inventory_drift.py
   - check: kubespray_changed
     why: Likewise.
-    test: tests/unit/plugins/plugin_utils/_checks/settings/test_kept.py
+    test: tests/unit/plugins/plugin_utils/_checks/settings/test_inventory_drift.py
   - check: ip_duplicate
     why: The lab's inventory gives each host a valid address and name of its own.
     test: tests/unit/plugins/plugin_utils/_checks/between_hosts/test_node_addresses.py
@@ -1290,7 +1290,7 @@ seams:
     test: tests/unit/plugins/plugin_utils/_checks/control_node/test_kubespray_config.py
   - check: state_unreadable
     why: The fault is in a file on the control node.
-    test: tests/unit/plugins/plugin_utils/_checks/settings/test_kept.py
+    test: tests/unit/plugins/plugin_utils/_checks/settings/test_inventory_drift.py
   - check: mirror_file_wrong
     why: The lab's mirror answers everything with an empty file; a whole one takes a bundle.
     test: tests/unit/plugins/plugin_utils/_checks/between_hosts/test_mirror_judge.py

@@ -21,7 +21,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.playbooks.test_execution import SECONDS, STEP, until
 
 pytestmark = pytest.mark.slow
@@ -41,7 +41,7 @@ KUBESPRAY = """\
             until [ -e .ansible/k8n-fence/*.revoked ]; do sleep 0.2; done; sleep 1; fi; echo end >>log
         - raw: echo {{ registry_password }} {{ note }} {{ hostvars.cp.main_ip }} {{ kubeadm_certificate_key[:2] }} >>log
 """
-PLAYS = yaml.safe_load((apart.CHECKOUT / "playbooks/kubespray.yml").read_text())
+PLAYS = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/kubespray.yml").read_text())
 UPLOAD = yaml.safe_dump([play for play in PLAYS if play.get("tags") == ["kubeadm"]])
 FILES = {
     "hosts": "[kube_control_plane]\ncp\n[etcd]\ncp\n[kube_node]\nw1\nw2\nold ansible_become_password=WITHHELD\n",
@@ -63,7 +63,10 @@ FILES = {
     ),
     f"{ROLES}/download/tasks/main.yml": "- debug: msg={{ registry_password }}{{ note }}",
     f"{OWN}/playbooks/kubespray.yml": UPLOAD + KUBESPRAY,
-    **{f"{OWN}/playbooks/{path.name}": FACTS for path in apart.CHECKOUT.glob("playbooks/pre*.yml")},
+    **{
+        f"{OWN}/playbooks/{path.name}": FACTS
+        for path in isolated_ansible.CHECKOUT.glob("playbooks/pre*.yml")
+    },
 }
 
 
@@ -80,7 +83,7 @@ def root(tmp_path):
         (tmp_path / name).write_text(text.replace("ROOT", str(tmp_path)))
         (tmp_path / name).chmod(0o700 if name.startswith("bin/") else 0o600)
     for name in ("plugins", "meta"):
-        (tmp_path / OWN / name).symlink_to(apart.CHECKOUT / name)
+        (tmp_path / OWN / name).symlink_to(isolated_ansible.CHECKOUT / name)
     return tmp_path
 
 
@@ -108,7 +111,8 @@ def start(root, *runners):
     with (root / "output").open("w") as output:
         return subprocess.Popen(
             [sys.executable, "-m", "ansible", "playbook", "apply.yml", "-e", extra],
-            cwd=root, env=apart.environment(root, PATH=search_path(root), NOTE="{{6*7}}"), stdin=subprocess.DEVNULL,
+            cwd=root, env=isolated_ansible.environment(root, PATH=search_path(root), NOTE="{{6*7}}"),
+            stdin=subprocess.DEVNULL,
             stdout=output, stderr=subprocess.STDOUT, start_new_session=True,
         )  # fmt: skip
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
-from ansible_collections.k8n.cluster.tests.unit import apart, plugin_files
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible, plugin_files
 
-ROOT = apart.CHECKOUT
+ROOT = isolated_ansible.CHECKOUT
 NO_CONNECTION = {"assert", "debug", "fail", "meta", "set_fact", "import_tasks", "import_playbook"}
 # bundle_serve installs packages on the control node. The others fall back to localhost only to fail in their first
 # task.

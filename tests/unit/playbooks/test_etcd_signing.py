@@ -16,7 +16,7 @@ import sys
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import COLLECTIONS, needs_kubespray
 
 pytestmark = needs_kubespray
@@ -26,7 +26,7 @@ CONFIG, SCRIPT = "openssl.conf", "etcd-scripts/make-ssl-etcd.sh"
 
 
 def provide(folder, probed, addresses=ADDRESSES):
-    plays = yaml.safe_load((apart.CHECKOUT / "playbooks/kubespray.yml").read_text())
+    plays = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/kubespray.yml").read_text())
     (play,) = (each for each in plays if "etcd-secrets" in each.get("tags", ()))
     (folder / "play.yml").write_text(yaml.safe_dump([play]))
     members = {host: {"bin_dir": str(folder), "etcd_config_dir": str(folder)} for host in ADDRESSES}
@@ -46,9 +46,9 @@ def provide(folder, probed, addresses=ADDRESSES):
         "ansible_become": False,
         "ansible_python_interpreter": sys.executable,
     }
-    done = apart.ansible(
+    done = isolated_ansible.ansible(
         folder, "playbook", "-i", "hosts.yml", "-c", "local", "play.yml", "--limit", "b,c", "-e", json.dumps(given),
-        ANSIBLE_COLLECTIONS_PATH=f"collections:{apart.CHECKOUT.parents[2]}:{COLLECTIONS}",
+        ANSIBLE_COLLECTIONS_PATH=f"collections:{isolated_ansible.CHECKOUT.parents[2]}:{COLLECTIONS}",
     )  # fmt: skip
     assert done.returncode == 0, done.stdout
     assert "...ignoring" not in done.stdout

@@ -23,7 +23,7 @@ from pathlib import Path
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.processes import is_alive
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 pytestmark = pytest.mark.slow
 
@@ -104,9 +104,11 @@ class Site:
     def __init__(self, root):
         self.root, self.directory, self.started = root, root / "prod", []
         collection = root / "collections/ansible_collections/k8n/cluster"
-        self.playbooks = shutil.copytree(apart.CHECKOUT / "playbooks", collection / "playbooks")
+        self.playbooks = shutil.copytree(
+            isolated_ansible.CHECKOUT / "playbooks", collection / "playbooks"
+        )
         for name in ("plugins", "meta"):
-            (collection / name).symlink_to(apart.CHECKOUT / name)
+            (collection / name).symlink_to(isolated_ansible.CHECKOUT / name)
         for name in ("prod/.k8n", "locks/a", "locks/b", "home"):
             (root / name).mkdir(parents=True)
         self.script("ssh", 'shift $(($# - 2)); [ "$1" = a ] || exit 255; exec sh -c "$2"')
@@ -134,7 +136,8 @@ class Site:
         output = self.root / f"output-{len(self.started)}"
         with output.open("w") as file:
             process = subprocess.Popen(  # pylint: disable=subprocess-popen-preexec-fn
-                [*COMMAND, *arguments], cwd=cwd or self.directory, env=apart.environment(self.root, **environment),
+                [*COMMAND, *arguments], cwd=cwd or self.directory,
+                env=isolated_ansible.environment(self.root, **environment),
                 stdin=terminal or subprocess.DEVNULL, stdout=terminal or pipe or file, stderr=subprocess.STDOUT,
                 start_new_session=True, preexec_fn=prepare,
             )  # fmt: skip
@@ -408,7 +411,7 @@ def test_ansible_runner_gets_live_output_and_one_recap(site):
     path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
     done = runner.run(
         private_data_dir=str(site.directory), playbook="k8n.cluster.apply", inventory=str(site.directory / "hosts"),
-        envvars=apart.environment(site.root, PATH=path), event_handler=receive, timeout=SECONDS,
+        envvars=isolated_ansible.environment(site.root, PATH=path), event_handler=receive, timeout=SECONDS,
         suppress_env_files=True, cancel_callback=lambda: False,
     )  # fmt: skip
     assert done.rc == 0

@@ -14,7 +14,7 @@ import yaml
 from ansible_collections.k8n.cluster.plugins.module_utils._host import network
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import addresses
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import ROOT, needs_kubespray
 
 LAYOUTS = {
@@ -62,7 +62,7 @@ DUMP = """
 
 def seen(folder, first, *options):
     (folder / "site.yml").write_text(first + DUMP)
-    done = apart.ansible(
+    done = isolated_ansible.ansible(
         folder, "playbook", "-i", "hosts.ini", "-c", "local", "site.yml", *options,
         ANSIBLE_ROLES_PATH=str(ROOT / "roles"), ANSIBLE_PYTHON_INTERPRETER=sys.executable,
         ANSIBLE_PIPELINING="true",

@@ -10,7 +10,7 @@ import json
 import shutil
 
 import pytest
-from ansible_collections.k8n.cluster.tests.unit import apart, plugin_files
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible, plugin_files
 
 pytestmark = pytest.mark.slow
 MOCK = """
@@ -37,14 +37,14 @@ class ActionModule(ActionBase):
 def mock_collection(root):
     target = root / "collections/ansible_collections/k8n/cluster"
     for name in ("playbooks", "plugins/action"):
-        shutil.copytree(apart.CHECKOUT / name, target / name)
+        shutil.copytree(isolated_ansible.CHECKOUT / name, target / name)
     for name in (
         "meta",
         "tests",
-        *(f"plugins/{each.name}" for each in (apart.CHECKOUT / "plugins").iterdir()),
+        *(f"plugins/{each.name}" for each in (isolated_ansible.CHECKOUT / "plugins").iterdir()),
     ):
         if not (target / name).exists():
-            (target / name).symlink_to(apart.CHECKOUT / name)
+            (target / name).symlink_to(isolated_ansible.CHECKOUT / name)
     for name in ("cluster_probe", "maintenance_probe", "drain_forecast", "workload_test", "reboot"):
         plugin_files.path("action", name, target).write_text(MOCK)
     plugin_files.path("action", "kubeadm_state", target).write_text(
@@ -83,7 +83,9 @@ def test_imported_maintain_with_limit_stops_on_failure_and_resumes(tmp_path):
     (tmp_path / "kubectl").chmod(0o755)
 
     def run(code, *more):
-        done = apart.ansible(tmp_path, "playbook", "-i", "hosts", "site.yml", "--limit", "b", *more)
+        done = isolated_ansible.ansible(
+            tmp_path, "playbook", "-i", "hosts", "site.yml", "--limit", "b", *more
+        )
         print(done.stdout)
         assert done.returncode == code
         return done.stdout

@@ -14,7 +14,7 @@ from datetime import date
 from pathlib import Path
 
 import yaml
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 
 def keep(folder: Path, *heads: str) -> str:
@@ -33,11 +33,11 @@ def keep(folder: Path, *heads: str) -> str:
         "hosts": "member",
         "gather_facts": False,
         "vars": {"_k8n_heads": [*heads], "_k8n_pki": f"{folder}/kept"},
-        "tasks": [{"import_tasks": str(apart.CHECKOUT / "playbooks/tasks/pki.yml")}],
+        "tasks": [{"import_tasks": str(isolated_ansible.CHECKOUT / "playbooks/tasks/pki.yml")}],
     }
     (folder / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": hosts}}))
     (folder / "site.yml").write_text(yaml.safe_dump([play]))
-    done = apart.ansible(folder, "playbook", "-i", "hosts.yml", "site.yml")
+    done = isolated_ansible.ansible(folder, "playbook", "-i", "hosts.yml", "site.yml")
     assert done.returncode == 0, done.stdout
     return done.stdout
 

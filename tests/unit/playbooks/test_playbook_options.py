@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import (
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import Options
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import options
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 DEFAULTS = {
     name: spec["default"] for name, spec in playbook_options.declared().items() if "default" in spec
@@ -28,7 +28,7 @@ def run(directory, playbook, *arguments):
     (directory / "ssh").write_text(f"#!/bin/sh\ntouch {directory}/contacted; exit 255")
     (directory / "ssh").chmod(0o700)
     (directory / "hosts").write_text("[kube_control_plane]\na\n[etcd]\na\n[kube_node]\na\nb\n")
-    return apart.ansible(
+    return isolated_ansible.ansible(
         directory, "playbook", "-i", "hosts", f"k8n.cluster.{playbook}", *arguments,
         ANSIBLE_SSH_EXECUTABLE=str(directory / "ssh"), ANSIBLE_STDOUT_CALLBACK="k8n.cluster.progress",
     )  # fmt: skip
@@ -69,7 +69,9 @@ def test_suggested_command_adds_the_missing_become_option(tmp_path):
 
 
 def test_the_help_lists_only_the_options_of_the_playbook(tmp_path):
-    output = apart.ansible(tmp_path, "doc", *playbook_options.HELP.split()[1:], "maintain").stdout
+    output = isolated_ansible.ansible(
+        tmp_path, "doc", *playbook_options.HELP.split()[1:], "maintain"
+    ).stdout
     assert "k8n_maintain_reboot" in output
     assert "k8n_nodes" not in output
 

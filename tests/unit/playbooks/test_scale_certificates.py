@@ -9,13 +9,13 @@ from __future__ import annotations
 import sys
 
 import yaml
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 KEY = "5e" * 32
 
 
 def test_each_new_worker_gets_the_key_and_it_is_not_printed(tmp_path):
-    plays = yaml.safe_load((apart.CHECKOUT / "playbooks/kubespray.yml").read_text())
+    plays = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/kubespray.yml").read_text())
     (play,) = (each for each in plays if each.get("tags") == ["kubeadm"])
     play["tasks"].append({"assert": {"that": "kubeadm_certificate_key == '5e' * 32"}})
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
@@ -26,6 +26,6 @@ def test_each_new_worker_gets_the_key_and_it_is_not_printed(tmp_path):
         f"ansible_connection=local\nansible_become=false\nansible_python_interpreter={sys.executable}\n"
     )
     arguments = ["-v", "-i", "hosts", "play.yml", "--limit", "b,c", "-e", "k8n_playbook=scale"]
-    done = apart.ansible(tmp_path, "playbook", *arguments)
+    done = isolated_ansible.ansible(tmp_path, "playbook", *arguments)
     assert done.stdout.count("All assertions passed") == 2, done.stdout
     assert KEY not in done.stdout

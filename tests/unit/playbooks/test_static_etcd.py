@@ -14,7 +14,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.k8n.cluster.tests.unit import apart, static_etcd
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible, static_etcd
 
 
 def find_binaries():
@@ -44,7 +44,7 @@ pytestmark = [
 def run(root, playbook, *options, code=0, **variables):
     given = {"k8n_snapshot_dir": "kept", "_k8n_archive": "{{ bin_dir }}/../upload", **variables}
     arguments = ["-i", "hosts.json", f"k8n.cluster.{playbook}", "-e", json.dumps(given)]
-    done = apart.ansible(root, "playbook", *arguments, *options, ANSIBLE_PIPELINING="1")
+    done = isolated_ansible.ansible(root, "playbook", *arguments, *options, ANSIBLE_PIPELINING="1")
     assert done.returncode == code, done.stdout[-2000:]
     return done.stdout
 

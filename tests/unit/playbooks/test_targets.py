@@ -10,7 +10,7 @@ ssh is a mock.
 from __future__ import annotations
 
 import pytest
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 
 @pytest.fixture
@@ -32,7 +32,9 @@ def run(tmp_path):
             "ANSIBLE_CONFIG": f"{tmp_path}/prod/ansible.cfg",
             "ANSIBLE_SSH_EXECUTABLE": str(ssh),
         }
-        return apart.run(tmp_path, ["sh", "-c", line], **settings).stdout, calls.read_text()
+        return isolated_ansible.run(
+            tmp_path, ["sh", "-c", line], **settings
+        ).stdout, calls.read_text()
 
     return playbook
 

@@ -16,7 +16,7 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._batches import batches
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 PLAYBOOKS = Path(collection.__file__).resolve().parents[3] / "playbooks"
 CLUSTER = ":".join(("k8s_cluster", "kube_control_plane", "kube_node", "etcd", "calico_rr"))
@@ -307,7 +307,9 @@ def test_etcd_member_is_removed_through_another_member(
     given = [{**play, "tasks": []} for play in plays]
     (tmp_path / "play.yml").write_text(yaml.safe_dump(given))
     extra = ["-e", json.dumps({"k8n_leave": leave})] if leave else []
-    ran = apart.ansible(tmp_path, "playbook", "-i", "hosts", "play.yml", "--list-hosts", *extra)
+    ran = isolated_ansible.ansible(
+        tmp_path, "playbook", "-i", "hosts", "play.yml", "--list-hosts", *extra
+    )
     parts = re.split(r"hosts \(\d\):", ran.stdout)[1:]
     assert [part.split("play #")[0].split() for part in parts] == hosts, ran.stdout + ran.stderr
     # If a user runs this playbook directly, the first task explains that it is a step of apply.
@@ -346,7 +348,7 @@ def test_drain_forecast_covers_leaving_nodes_and_all_nodes_before_an_upgrade(
     show = {"ansible.builtin.debug": {"msg": "{{ _k8n_drained | sort | join(' and ') }}"}}
     play = {"hosts": "localhost", "gather_facts": False, "vars": known, "tasks": [show]}
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
-    ran = apart.ansible(tmp_path, "playbook", "-i", "localhost,", "play.yml")
+    ran = isolated_ansible.ansible(tmp_path, "playbook", "-i", "localhost,", "play.yml")
     assert f'"msg": "{nodes}"' in ran.stdout
 
 
@@ -385,7 +387,9 @@ def test_snapshot_play_always_matches_one_host(
     (tmp_path / "only_b").write_text("b\n")
     (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": play["hosts"], "tasks": []}]))
     limited = ["--limit", limit] if limit else []
-    ran = apart.ansible(tmp_path, "playbook", "-i", "hosts", "play.yml", "--list-hosts", *limited)
+    ran = isolated_ansible.ansible(
+        tmp_path, "playbook", "-i", "hosts", "play.yml", "--list-hosts", *limited
+    )
     assert ran.stdout.split("hosts (1):")[1].split() == [host]
     # This task fails if the play falls back to localhost, because the inventory then has no control plane.
     assert "k8n.cluster.inventory_check" in play["tasks"][0]

@@ -22,11 +22,11 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots impor
     cluster_files,
     store,
 )
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 pytestmark = pytest.mark.quick
 
-PLAYBOOKS = apart.CHECKOUT / "playbooks"
+PLAYBOOKS = isolated_ansible.CHECKOUT / "playbooks"
 INVENTORY = """\
 [kube_control_plane]
 cp
@@ -55,7 +55,7 @@ def write(directory: Path, files: dict[str, str]) -> Path:
 
 
 def run(folder: Path, playbook: str, *options: str, code: int = 0, **variables: object) -> str:
-    done = apart.ansible(
+    done = isolated_ansible.ansible(
         folder, "playbook", f"k8n.cluster.{playbook}", *options, "-e", json.dumps(variables),
         ANSIBLE_SSH_EXECUTABLE="false",
     )  # fmt: skip
@@ -76,7 +76,7 @@ def test_syntax_of_all_playbooks(folder: Path) -> None:
         for path in PLAYBOOKS.rglob("*.yml")
         if "tasks" not in path.relative_to(PLAYBOOKS).parts
     ]
-    done = apart.ansible(folder, "playbook", "-i", "hosts", "--syntax-check", *playbooks)
+    done = isolated_ansible.ansible(folder, "playbook", "-i", "hosts", "--syntax-check", *playbooks)
     assert done.returncode == 0, done.stdout
     assert done.stdout.count("playbook: ") == len(playbooks) > 40
 
@@ -132,7 +132,7 @@ def test_upgrade_path_is_empty_on_the_newest_release(folder: Path) -> None:
     source = write(folder / "kubespray", KUBESPRAY)
     git = ("git", "-C", str(source), "-c", "user.name=test", "-c", "user.email=test@example.com")
     for command in (("init", "-q"), ("add", "."), ("commit", "-qm", "Stub"), ("tag", "v2.31.0")):
-        subprocess.run([*git, *command], env=apart.environment(folder), check=True)
+        subprocess.run([*git, *command], env=isolated_ansible.environment(folder), check=True)
     output = run(
         folder,
         "upgrade_path",

@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import recorded
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import run
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 RELEASED = Path(__file__).with_name("directory-0.3.0")
 
@@ -43,7 +43,7 @@ def test_state_files_load_without_loss(directory):
 def test_the_inventory_has_the_deployed_hosts_in_their_order(directory, tmp_path):
     ran = subprocess.run(
         [sys.executable, "-m", "ansible", "inventory", "-i", "cluster.k8n.yml", "--list"],
-        cwd=directory, env=apart.environment(tmp_path), capture_output=True, text=True, check=True,
+        cwd=directory, env=isolated_ansible.environment(tmp_path), capture_output=True, text=True, check=True,
     )  # fmt: skip
     groups, record = json.loads(ran.stdout), json.loads(stored("deployed"))
     for group, key in (

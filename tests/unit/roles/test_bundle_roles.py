@@ -11,7 +11,7 @@ import sys
 from pathlib import Path
 
 import yaml
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 
 def refused(folder: Path, role: str, **variables: str) -> str:
@@ -25,7 +25,7 @@ def refused(folder: Path, role: str, **variables: str) -> str:
         "vars": {"ansible_python_interpreter": sys.executable, **variables},
     }
     (folder / "site.yml").write_text(json.dumps([play]))
-    done = apart.ansible(folder, "playbook", "site.yml")
+    done = isolated_ansible.ansible(folder, "playbook", "site.yml")
     assert done.returncode == 2 and "changed=0" in done.stdout, done.stdout
     return done.stdout
 
@@ -62,6 +62,8 @@ def test_bundle_requires_an_active_kubespray(tmp_path: Path) -> None:
 
 def test_offline_variables_are_written_for_the_group_all() -> None:
     """Dedicated etcd hosts are not in k8s_cluster, but also download files."""
-    play = yaml.safe_load((apart.CHECKOUT / "playbooks/bundle_serve.yml").read_text())[-1]
+    play = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/bundle_serve.yml").read_text())[
+        -1
+    ]
     path = play["tasks"][-1]["vars"]["bundle_serve_group_vars"]
     assert path == "{{ __k8n_inventory.directory }}/group_vars/all/offline_place.yml"

@@ -14,9 +14,9 @@ from pathlib import Path
 
 import jinja2
 import pytest
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
-TEMPLATE = apart.CHECKOUT / "roles" / "controller" / "templates" / "activate.j2"
+TEMPLATE = isolated_ansible.CHECKOUT / "roles" / "controller" / "templates" / "activate.j2"
 
 
 @pytest.fixture

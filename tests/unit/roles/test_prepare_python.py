@@ -16,9 +16,9 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.templates import trusted
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
-ROLE = apart.CHECKOUT / "roles/prepare"
+ROLE = isolated_ansible.CHECKOUT / "roles/prepare"
 VARIABLES = yaml.safe_load((ROLE / "vars/main.yml").read_text(encoding="utf-8"))
 
 
@@ -102,7 +102,7 @@ def test_os_without_a_package_manager_is_referred_to_kubespray(tmp_path: Path) -
         "tasks": [{"include_tasks": str(ROLE / "tasks/refuse.yml")}],
     }  # fmt: skip
     (tmp_path / "site.yml").write_text(json.dumps([play]))
-    done = apart.ansible(tmp_path, "playbook", "site.yml")
+    done = isolated_ansible.ansible(tmp_path, "playbook", "site.yml")
     assert (
         "The host has no Python 3.8 or later, and flatcar 4081.2.0 has no supported package manager (apt-get, dnf, "
         "yum, zypper). Install Python manually. On Flatcar and Fedora CoreOS, Kubespray can install it. "

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 # Like the real Kubespray, these tasks create the group k8s_cluster if the inventory lacks it.
 GROUPS = """
@@ -77,7 +77,7 @@ class Site:
 
     def play(self, playbook: str, *arguments: str, **environment: str) -> tuple[int, str]:
         """Run a playbook. Return its exit code, and its output joined into one line."""
-        ran = apart.ansible(
+        ran = isolated_ansible.ansible(
             self.folder, "playbook", "-i", "hosts.yml", playbook, *arguments, **environment
         )
         return ran.returncode, " ".join(ran.stdout.split())
@@ -359,7 +359,7 @@ def test_merged_batch_audit_equals_a_single_run(site: Site) -> None:
     }
     site.play("k8n.cluster.batches", "-e", json.dumps(wanted))
     path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
-    merged = apart.run(site.folder, [str(site.folder / "batches/run.sh")], PATH=path)
+    merged = isolated_ansible.run(site.folder, [str(site.folder / "batches/run.sh")], PATH=path)
     code, said = site.play("k8n.cluster.audit")
 
     def decided(output: str) -> str:

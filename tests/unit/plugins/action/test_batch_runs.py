@@ -16,7 +16,7 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.action.__internal.batches import batch_runs
 from ansible_collections.k8n.cluster.plugins.modules.__internal.batches import batch_runs as docs
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.plugins.action.test_batches_playbooks import (
     HOSTS,
     play,
@@ -80,7 +80,7 @@ def test_connection_options_are_passed_to_the_runners(folder: Path) -> None:
     program.write_text(f"#!/bin/sh\nenv > {folder}/there/got\n")
     program.chmod(0o755)
     machines = [runner(folder).replace(" PATH=", f" PATH={folder}/there:")]
-    apart.ansible(
+    isolated_ansible.ansible(
         folder, "playbook", "-i", "hosts.yml", "k8n.cluster.run_batches", "-b", "--become-method", "su",
         "--become-user", "toor", "-u", "admin", "-T", "7", "-f", "3", "-c", "other", "--ssh-common-args=-4",
         "--ssh-extra-args=-C", "-e", json.dumps({"k8n_batch_runners": machines}),

@@ -34,7 +34,7 @@ from ansible_collections.k8n.cluster.plugins.modules.__internal.batches import (
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._batches import batches as _files
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels, model, registry
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 # The tests compare two inspections of this machine. Its ports, interfaces, free memory and timings can change in
 # between, so of the checks on and between hosts only these stay on.
@@ -81,7 +81,7 @@ def folder(tmp_path: Path) -> Path:
 
 
 def play(folder: Path, playbook: str, **variables: object) -> tuple[int, str]:
-    done = apart.ansible(
+    done = isolated_ansible.ansible(
         folder, "playbook", "-i", "hosts.yml", f"k8n.cluster.{playbook}", "-e", json.dumps(variables)
     )  # fmt: skip
     return done.returncode, done.stdout
@@ -89,7 +89,9 @@ def play(folder: Path, playbook: str, **variables: object) -> tuple[int, str]:
 
 def run(folder: Path, *command: str) -> subprocess.CompletedProcess[str]:
     """Run a command of the batches directory with this Python's ansible-playbook."""
-    return apart.run(folder, command, PATH=f"{Path(sys.executable).parent}:{os.environ['PATH']}")
+    return isolated_ansible.run(
+        folder, command, PATH=f"{Path(sys.executable).parent}:{os.environ['PATH']}"
+    )
 
 
 def told(path: Path) -> dict[str, Any]:
@@ -178,7 +180,7 @@ def test_merged_verify_report_equals_that_of_a_single_run(folder: Path) -> None:
 
 def test_merge_rejects_a_limit(folder: Path) -> None:
     play(folder, "batches", k8n_batches_dir="batches")
-    done = apart.ansible(
+    done = isolated_ansible.ansible(
         folder, "playbook", "-i", "hosts.yml", "k8n.cluster.merge", "--limit", "n1"
     )
     assert done.returncode == 2
@@ -204,10 +206,10 @@ def test_batches_directory_is_not_parsed_as_inventory(
     """Ansible would otherwise execute run.sh as an inventory script."""
     plan = [["cp"], ["gone"]]
     _files.write(folder / "batches", plan, _files.PREFLIGHT, [str(folder)], {})
-    template = (apart.CHECKOUT / "roles/init/templates/ansible.cfg.j2").read_text()
+    template = (isolated_ansible.CHECKOUT / "roles/init/templates/ansible.cfg.j2").read_text()
     [ignored] = re.findall(r"^ignore_patterns = .*$", template, re.MULTILINE)
     (folder / "ansible.cfg").write_text(f"[inventory]\nany_unparsed_is_failed = true\n{ignored}|^home$\n")  # fmt: skip
-    done = apart.ansible(folder, "inventory", "-i", ".", "--list")
+    done = isolated_ansible.ansible(folder, "inventory", "-i", ".", "--list")
     assert done.returncode == 0, done.stdout
     assert "gone" not in done.stdout
 

@@ -17,7 +17,7 @@ import yaml
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.api_access import FLAGS
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
 
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
@@ -75,7 +75,7 @@ def write(folder: Path, groups: dict[str, list[str]]) -> None:
 
 
 def run(folder: Path, playbook: str, *more: str) -> subprocess.CompletedProcess[str]:
-    return apart.ansible(
+    return isolated_ansible.ansible(
         folder, "playbook", "-i", "hosts.ini", "-e", "@recorded.json", "-T", "1", *more, playbook
     )
 

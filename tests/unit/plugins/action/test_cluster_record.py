@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.playbooks import AFTER_STEP
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
 
 PLAYBOOK = """\
@@ -30,7 +30,7 @@ MEMBERS = ["node-10-0-1-11", "node-10-0-1-12", "node-10-0-2-11"]
 
 
 def ansible(folder: Path, program: str, *arguments: str) -> subprocess.CompletedProcess[str]:
-    return apart.ansible(folder, program, "-i", "cluster.k8n.yml", *arguments)
+    return isolated_ansible.ansible(folder, program, "-i", "cluster.k8n.yml", *arguments)
 
 
 def etcd(folder: Path) -> list[str]:

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 PLAY = [
     {
@@ -51,7 +51,7 @@ def directory(tmp_path: Path) -> Path:
 def test_reset_is_confirmed_only_by_the_cluster_name_on_the_command_line(
     directory: Path, more: tuple[str, ...], code: int, said: str
 ) -> None:
-    ran = apart.ansible(directory, "playbook", "-i", "hosts.ini", *more, "reset.yml")
+    ran = isolated_ansible.ansible(directory, "playbook", "-i", "hosts.ini", *more, "reset.yml")
     assert (ran.returncode, said in " ".join(ran.stdout.split())) == (code, True), ran.stdout
 
 
@@ -65,7 +65,7 @@ def test_reset_lists_hosts_that_differ_from_the_recorded_cluster(
         record._replace(settings={"cluster_name": "prod"}).text()
     )
     (directory / "hosts.ini").write_text("[kube_control_plane]\na\n[kube_node]\nnew\n")
-    ran = apart.ansible(
+    ran = isolated_ansible.ansible(
         directory, "playbook", "-i", "hosts.ini", "-e", "k8n_reset=prod", "reset.yml"
     )
     said = " ".join(ran.stdout.split())

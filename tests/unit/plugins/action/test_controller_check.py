@@ -18,7 +18,7 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import controller_check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.listed import OF_CONTROLLER
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 PLAYBOOK = """\
 - hosts: all
@@ -48,7 +48,7 @@ def check(tmp_path: Path) -> Callable[..., dict[str, Any]]:
 
     def run(config: str, *arguments: str, **environment: str) -> dict[str, Any]:
         (tmp_path / "ansible.cfg").write_text(config)
-        done = apart.ansible(
+        done = isolated_ansible.ansible(
             tmp_path, "playbook", "-i", "hosts", "site.yml", *arguments, **environment
         )
         assert done.returncode == 0, done.stdout
@@ -273,7 +273,7 @@ def test_settings_are_checked_from_arguments_environment_and_config(
 def test_problems_in_a_real_world_config_are_found(
     check: Callable[..., dict[str, Any]], tmp_path: Path
 ) -> None:
-    reference = apart.CHECKOUT / "tests/bench/kubespray/reference.cfg"
+    reference = isolated_ansible.CHECKOUT / "tests/bench/kubespray/reference.cfg"
     checked = check(reference.read_text())
     assert checked["problems"][0]["fix"] == (
         "Use [ssh_connection] ssh_args; ansible_ssh_args is the name of the host variable."

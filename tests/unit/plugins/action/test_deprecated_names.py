@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from importlib.util import find_spec
 
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 KUBESPRAY = {
     "galaxy.yml": "{namespace: kubernetes_sigs, name: kubespray, version: 2.31.0}",
@@ -52,7 +52,7 @@ def test_deprecated_names_work_and_warn(tmp_path):
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text)
     (tmp_path / "site.yml").write_text(SITE)
-    done = apart.ansible(tmp_path, "playbook", "-i", "a,b", "-c", "local", "site.yml")
+    done = isolated_ansible.ansible(tmp_path, "playbook", "-i", "a,b", "-c", "local", "site.yml")
     assert done.returncode == 0, done.stdout
     output = " ".join(done.stdout.split())
     for option in ("mended", "even_etcd_allowed"):

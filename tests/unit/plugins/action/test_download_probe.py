@@ -15,7 +15,7 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.downloaded import first_missing
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import host_downloads
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.settings.host_variables import (
     host_values,
@@ -99,7 +99,7 @@ def test_the_playbook_skips_for_all_hosts_or_none(tmp_path, expected, second, sk
     (tmp_path / "hosts.yml").write_text(
         yaml.safe_dump({"etcd": {"hosts": {"a": {}, "b": second}, "vars": variables}})
     )
-    plays = yaml.safe_load((apart.CHECKOUT / "playbooks/kubespray.yml").read_text())
+    plays = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/kubespray.yml").read_text())
     probe, reset = (play for play in plays if play.get("tags") == ["download"])
     during, after = (
         {
@@ -110,6 +110,6 @@ def test_the_playbook_skips_for_all_hosts_or_none(tmp_path, expected, second, sk
         for value in (skipped, False)
     )
     (tmp_path / "site.yml").write_text(yaml.safe_dump([probe, during, reset, after]))
-    ran = apart.ansible(tmp_path, "playbook", "-i", "hosts.yml", "site.yml", "-v")
+    ran = isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts.yml", "site.yml", "-v")
     assert ran.returncode == 0, ran.stdout
     assert "...ignoring" not in ran.stdout

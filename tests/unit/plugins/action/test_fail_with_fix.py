@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.action.__internal.guards.fail_with_
 from ansible_collections.k8n.cluster.plugins.plugin_utils import _controller_action
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.templates import trusted
 from ansible_collections.k8n.cluster.tests.e2e._fixes import printed
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 ACTION = "k8n.cluster.fail_with_fix"
 VARIABLES = {
@@ -38,7 +38,7 @@ VARIABLES = {
 
 def run(path, monkeypatch, **variables):
     """Run the fail_with_fix task in `path`. Return the result message and the printed output."""
-    entries = yaml.safe_load((apart.CHECKOUT / path).read_text())
+    entries = yaml.safe_load((isolated_ansible.CHECKOUT / path).read_text())
     (given,) = (
         task[ACTION] for each in entries for task in each.get("tasks", [each]) if ACTION in task
     )

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 VALIDATE = """
 - name: Stop if few
@@ -102,7 +102,9 @@ def audit(folder: Path, **changed: str) -> tuple[dict[str, Any], str]:
     (folder / "hosts.yml").write_text(yaml.safe_dump({"all": hosts}))
     (folder / "play.yml").write_text(PLAY)
     out = folder / "out.json"
-    ran = apart.ansible(folder, "playbook", "-i", "hosts.yml", "play.yml", "-e", f"out={out}")
+    ran = isolated_ansible.ansible(
+        folder, "playbook", "-i", "hosts.yml", "play.yml", "-e", f"out={out}"
+    )
     return (json.loads(out.read_text()) if out.is_file() else {}), ran.stdout
 
 

@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings im
 from ansible_collections.k8n.cluster.plugins.plugin_utils._patches.compiled_templates import (
     HAS_ENGINE,
 )
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 JUDGED = {"problems", "passed", "unknown", "not_applicable"}
 DEFAULTS = """
@@ -130,7 +130,7 @@ def run(folder: Path, files: dict[str, str], *arguments: str) -> tuple[dict[str,
     (folder / "play.yml").write_text(PLAY)
     (folder / "site.yml").write_text(SITE)
     out = folder / "out.json"
-    ran = apart.ansible(
+    ran = isolated_ansible.ansible(
         folder, "playbook", "-i", "hosts.yml", "site.yml", "-vvv",
         "-e", f"out={out}", "-e", f"ansible_python_interpreter={sys.executable}", *arguments,
     )  # fmt: skip

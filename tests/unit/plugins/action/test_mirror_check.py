@@ -17,11 +17,11 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 BODY = b"kubelet"
 CHECKSUM = f"sha256:{hashlib.sha256(BODY).hexdigest()}"
-REPORT = yaml.safe_load((apart.CHECKOUT / "playbooks/tasks/report.yml").read_text())
+REPORT = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/tasks/report.yml").read_text())
 (TASK,) = [task for task in REPORT if "k8n.cluster.mirror_check" in task]
 
 
@@ -92,7 +92,7 @@ def check_twice(
         for number, more in enumerate(({}, second))
     ]
     (folder / "site.yml").write_text(json.dumps(plays))
-    done = apart.ansible(folder, "playbook", "-i", "hosts.yml", "site.yml")
+    done = isolated_ansible.ansible(folder, "playbook", "-i", "hosts.yml", "site.yml")
     assert done.returncode == 0, done.stdout
     return [json.loads((folder / f"{number}.json").read_text()) for number in range(2)]
 

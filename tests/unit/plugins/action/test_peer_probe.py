@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import
     peer_probe as documented,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import report
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 # Run the last argument locally, as sshd would on the host.
 SSH = '#!/bin/sh\necho "$@" >> {log}\nfor last; do :; done\nexec /bin/sh -c "$last"\n'
@@ -59,7 +59,9 @@ def probe(tmp_path: Path) -> Callable[..., dict[str, Any]]:
         ]  # fmt: skip
         play = [{"hosts": "all", "gather_facts": False, "tasks": tasks}]
         (tmp_path / "site.yml").write_text(json.dumps(play))
-        done = apart.ansible(tmp_path, "playbook", "-i", "hosts.yml", "site.yml", *options)
+        done = isolated_ansible.ansible(
+            tmp_path, "playbook", "-i", "hosts.yml", "site.yml", *options
+        )
         assert done.returncode == 0, done.stdout
         found: dict[str, Any] = json.loads((tmp_path / "found.json").read_text())
         return found

@@ -29,7 +29,7 @@ from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import
 from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import (
     preflight_settings as settings_docs,
 )
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 PLAYBOOK = """\
 - hosts: k8s_cluster
@@ -69,7 +69,7 @@ def play(tmp_path: Path) -> Play:
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump(HOSTS))
 
     def run(*arguments: str) -> tuple[int, str]:
-        done = apart.ansible(
+        done = isolated_ansible.ansible(
             tmp_path, "playbook", "-i", "hosts.yml", "site.yml", *arguments, COLUMNS="100"
         )
         return done.returncode, done.stdout

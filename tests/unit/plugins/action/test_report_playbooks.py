@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 # The bastion comes first in the inventory, and is not part of the cluster.
 HOSTS = {
@@ -86,7 +86,7 @@ def report(
 
 def play(folder: Path, playbook: str) -> subprocess.CompletedProcess[str]:
     """Run a playbook with a persistent fact cache."""
-    return apart.ansible(
+    return isolated_ansible.ansible(
         folder, "playbook", "-i", "hosts.yml", playbook,
         ANSIBLE_CACHE_PLUGIN="jsonfile", ANSIBLE_CACHE_PLUGIN_CONNECTION=str(folder / "facts"),
     )  # fmt: skip

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
 
 PLAY = """
@@ -25,7 +25,7 @@ PLAY = """
 @pytest.mark.parametrize("name", ["deployed.json", "hosts.json", "settings.json"])
 def test_only_adopt_replaces_a_damaged_file(tmp_path, name):
     def run(adopt):
-        return apart.ansible(
+        return isolated_ansible.ansible(
             tmp_path, "playbook", "-i", "hosts", "play.yml", "-e", f"adopt={adopt}"
         )
 

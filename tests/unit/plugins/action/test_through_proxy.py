@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 PROXY = "http://me:s3cr%2Ft@127.0.0.1:9"
 # A script that prints whether the password is in its environment, and in the command line of any parent process below
@@ -45,7 +45,7 @@ def run(tmp_path: Path, task: dict[str, Any], *arguments: str, **environment: st
     }
     (tmp_path / "PLAYBOOK.json").write_text(json.dumps([play]))
     words = ["playbook", "-e", "@proxy.json", "-vvvv", *arguments, "PLAYBOOK.json"]
-    return apart.ansible(tmp_path, *words, **environment).stdout
+    return isolated_ansible.ansible(tmp_path, *words, **environment).stdout
 
 
 COMMAND = {

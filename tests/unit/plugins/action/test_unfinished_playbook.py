@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.causes.compo
     NODES_READY,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.run import _KNOWS_OF_NETWORK
-from ansible_collections.k8n.cluster.tests.unit import apart, real_kubespray
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible, real_kubespray
 
 NAME = "Recover from an interrupted control plane installation"
 GUARD = "Guard against settings that break stored data or API access"
@@ -38,7 +38,7 @@ PLAIN = {
 
 
 def own_play(name: str) -> dict[str, Any]:
-    plays = yaml.safe_load((apart.CHECKOUT / "playbooks" / "kubespray.yml").read_text())
+    plays = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks" / "kubespray.yml").read_text())
     (play,) = (play for play in plays if play["name"] == name)
     return dict(play)
 
@@ -78,7 +78,7 @@ def run(
         }
     }
     (folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
-    done = apart.ansible(
+    done = isolated_ansible.ansible(
         folder, "playbook", "-i", "hosts.yml", "site.yml", *arguments, COLUMNS="500"
     )
     return done.returncode, done.stdout
@@ -161,7 +161,7 @@ def test_kubelet_env_is_removed_if_the_systemd_unit_is_missing(tmp_path: Path, u
         (tmp_path / "kubelet.service").touch()
     # The second run changes nothing.
     for changes in (int(not unit), 0):
-        done = apart.ansible(tmp_path, "playbook", "-i", "hosts.yml", "site.yml")
+        done = isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts.yml", "site.yml")
         assert done.returncode == 0, done.stdout
         assert f"ok=1    changed={changes} " in done.stdout, done.stdout
         assert (tmp_path / "kubelet.env").exists() == unit

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 KUBESPRAY = {
     "galaxy.yml": "version: 2.31.0\n",
@@ -40,7 +40,7 @@ FAILING_SITE = """\
 
 def up(folder: Path, *arguments: str, **more: str) -> subprocess.CompletedProcess[str]:
     (folder / "home").mkdir(exist_ok=True)
-    return apart.ansible(
+    return isolated_ansible.ansible(
         folder, "playbook", "k8n.cluster.up", *arguments, ANSIBLE_LOCAL_TEMP=str(folder / "tmp"), COLUMNS="200",
         **more,
     )  # fmt: skip
@@ -179,7 +179,7 @@ def test_imported_up_runs_in_order_with_the_import_variables(tmp_path: Path) -> 
     (tmp_path / "keys").write_text(f"10.1.1.2 ssh-ed25519 {KEY}\n")
     (tmp_path / "cluster" / "site.yml").write_text(SITE)
     (tmp_path / "wrapper.yml").write_text(WRAPPER)
-    done = apart.ansible(tmp_path, "playbook", "-i", "balancer,", "wrapper.yml")
+    done = isolated_ansible.ansible(tmp_path, "playbook", "-i", "balancer,", "wrapper.yml")
     assert done.returncode == 2
     assert re.findall(r"<((?:on|site|off)[^{>]*)>", done.stdout) == [
         "on", "site node-10-1-1-2 False /usr/local/bin", "off 0"

@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.plugins.action.__internal.upgrade.upgrade_p
     ActionModule,
 )
 from ansible_collections.k8n.cluster.plugins.modules.__internal.upgrade import upgrade_path
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import REPOSITORY, needs_tags
 
 INVENTORY = """\
@@ -38,7 +38,7 @@ def test_documented_options_match_the_action_spec() -> None:
 
 def run(folder: Path, *arguments: str) -> tuple[int, str]:
     (folder / "hosts.ini").write_text(INVENTORY)
-    done = apart.ansible(
+    done = isolated_ansible.ansible(
         folder, "playbook", "-i", "hosts.ini", "k8n.cluster.upgrade_path", *arguments, COLUMNS="120"
     )
     return done.returncode, done.stdout

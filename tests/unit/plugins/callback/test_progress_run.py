@@ -9,7 +9,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 SITE = """\
 - name: As Kubespray's
@@ -56,7 +56,7 @@ def run(folder: Path, *arguments: str, callback: str = "k8n.cluster.progress") -
     (role / "main.yml").write_text(NOISE)
     (folder / "site.yml").write_text(SITE)
     (folder / "home").mkdir()
-    done = apart.ansible(
+    done = isolated_ansible.ansible(
         folder, "playbook", "site.yml", *arguments, ANSIBLE_STDOUT_CALLBACK=callback, COLUMNS="200"
     )
     logs = list((folder / "logs").glob("*.log"))

@@ -22,7 +22,7 @@ from ansible.plugins.loader import fragment_loader
 from ansible.utils.plugin_docs import get_docstring
 from ansible_collections.k8n.cluster.plugins.inventory import ip_list
 from ansible_collections.k8n.cluster.plugins.inventory.ip_list import EXAMPLES, InventoryModule
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 Ansible = Callable[..., subprocess.CompletedProcess[str]]
 
@@ -65,7 +65,7 @@ def ansible(tmp_path: Path) -> Ansible:
     """Return a function that runs an Ansible command as a user would, without any configuration."""
     config = tmp_path / "ansible.cfg"
     config.write_text("", encoding="utf-8")
-    environment = apart.environment(tmp_path, ANSIBLE_CONFIG=str(config))
+    environment = isolated_ansible.environment(tmp_path, ANSIBLE_CONFIG=str(config))
 
     def run(*arguments: object) -> subprocess.CompletedProcess[str]:
         return subprocess.run(

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ansible.errors import AnsibleUndefinedVariable
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 # Every action of verify, plan and preflight that reads the addresses from the inventory.
 PLAYBOOK = """\
@@ -46,5 +46,5 @@ def test_actions_succeed_before_facts_are_gathered(tmp_path: Path) -> None:
         f"[kube_control_plane]\na {ip}\n[etcd]\na\n[kube_node]\nb {ip}\n"
     )
     (tmp_path / "play.yml").write_text(PLAYBOOK)
-    ran = apart.ansible(tmp_path, "playbook", "-i", "hosts", "play.yml")
+    ran = isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts", "play.yml")
     assert ran.returncode == 0, ran.stdout

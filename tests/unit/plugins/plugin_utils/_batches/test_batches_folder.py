@@ -25,7 +25,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._report.document impor
     document,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import MistakesError
-from preflight_sample import DNS, SLOW, probed
+from ansible_collections.k8n.cluster.tests.unit.preflight_sample import DNS, SLOW, probed
 
 HOSTS = dict.fromkeys("abcd", "")
 NOW = datetime(2026, 12, 19, 9, 45, tzinfo=timezone.utc)

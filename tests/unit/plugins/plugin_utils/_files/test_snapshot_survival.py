@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots impor
     store,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import StoreError
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 KEYS = {f"ssl/{name}": name.encode() for name in archive.KEYS}
 
@@ -102,7 +102,7 @@ def eventually(condition):
 @pytest.mark.parametrize("number", [signal.SIGHUP, signal.SIGTERM, signal.SIGKILL])
 def test_a_signal_leaves_no_keys_in_local_tmp(tmp_path, number):
     local = tmp_path / "local"
-    environment = apart.environment(tmp_path, ANSIBLE_LOCAL_TEMP=str(local))
+    environment = isolated_ansible.environment(tmp_path, ANSIBLE_LOCAL_TEMP=str(local))
     opened = {"k8n.cluster.snapshot_store": {"state": "opened", "name": str(take(tmp_path, 1)[0])}}
     tasks = [opened, {"ansible.builtin.raw": f"touch {tmp_path}/waiting; sleep 100"}]
     (tmp_path / "site.yml").write_text(

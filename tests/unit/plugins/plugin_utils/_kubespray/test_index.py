@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.prediction.
     Conditions,
     prepared,
 )
-from ansible_collections.k8n.cluster.tests.unit.predicted import chosen, roles
+from ansible_collections.k8n.cluster.tests.unit.kubespray_defaults import chosen, roles
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import ROOT, needs_kubespray
 
 FILE = "roles/one/tasks/main.yml"

@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster import api_ac
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.templates import trusted
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard, kinds, model
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import api_risks
-from ansible_collections.k8n.cluster.tests.unit import apart, real_kubespray
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible, real_kubespray
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.settings.host_variables import (
     host_values,
@@ -131,7 +131,7 @@ def test_only_steps_that_reconfigure_the_control_plane_are_dropped(what, playboo
 @pytest.mark.slow
 def test_unconfirmed_risk_stops_the_playbook_before_kubespray(tmp_path):
     def starts(*arguments):
-        ran = apart.ansible(tmp_path, "playbook", "-i", "hosts", "play.yml", *arguments)
+        ran = isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts", "play.yml", *arguments)
         refused = "REFUSED: kube_encrypt_secret_data: " in ran.stdout
         assert (ran.returncode, "KUBESPRAY RUNS" in ran.stdout) == (2 * refused, not refused), (
             ran.stdout
@@ -139,7 +139,7 @@ def test_unconfirmed_risk_stops_the_playbook_before_kubespray(tmp_path):
         return not refused
 
     kubespray_tree.install(tmp_path)
-    plays = yaml.safe_load((apart.CHECKOUT / "playbooks/kubespray.yml").read_text())
+    plays = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/kubespray.yml").read_text())
     (play,) = (each for each in plays if each["name"].startswith("Guard against settings"))
     mock = {"hosts": "all", "gather_facts": False, "tasks": [{"debug": {"msg": "KUBESPRAY RUNS"}}]}
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play, mock]))

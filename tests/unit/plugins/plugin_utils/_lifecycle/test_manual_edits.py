@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.index.sourc
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import manual_edits
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import Settings
-from ansible_collections.k8n.cluster.tests.unit.predicted import chosen
+from ansible_collections.k8n.cluster.tests.unit.kubespray_defaults import chosen
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray
 from test_effects import history
 

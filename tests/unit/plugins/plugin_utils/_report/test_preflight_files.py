@@ -20,7 +20,14 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._report.between import
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report.document import document
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report.html import page
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report.junit import xml
-from preflight_sample import DNS, SLOW, hostile, large, peers, probed
+from ansible_collections.k8n.cluster.tests.unit.preflight_sample import (
+    DNS,
+    SLOW,
+    hostile,
+    large,
+    peers,
+    probed,
+)
 
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
 SCHEMA = json.loads((ROOT / "docs" / "preflight.schema.json").read_text(encoding="utf-8"))

@@ -11,7 +11,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._report.findings impor
     compact,
     findings,
 )
-from preflight_sample import probed
+from ansible_collections.k8n.cluster.tests.unit.preflight_sample import probed
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Skipped, Unknown
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import model
-from preflight_sample import DNS, SLOW, probed
+from ansible_collections.k8n.cluster.tests.unit.preflight_sample import DNS, SLOW, probed
 
 
 def rows(report: model.Report) -> list[tuple[str, str, str]]:

@@ -11,7 +11,14 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import model
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report.between import measured
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report.terminal import table
-from preflight_sample import DNS, SLOW, hostile, large, peers, probed
+from ansible_collections.k8n.cluster.tests.unit.preflight_sample import (
+    DNS,
+    SLOW,
+    hostile,
+    large,
+    peers,
+    probed,
+)
 
 
 def test_the_worst_host_comes_first_and_its_rows_stay_together() -> None:

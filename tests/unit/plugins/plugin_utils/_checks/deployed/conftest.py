@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
-from whole_cluster import whole
+from healthy_cluster import whole
 
 
 @pytest.fixture

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from functools import partial
 
-import whole_cluster
+import healthy_cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import CLUSTER
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host
@@ -23,12 +23,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload impor
 
 def cluster_of(size):
     """Return a healthy cluster of `size` hosts: n1 is the control plane, the others are workers."""
-    cluster = whole_cluster.whole()
+    cluster = healthy_cluster.whole()
     for number in range(4, size + 1):
         name, address = f"n{number}", f"10.1.{number // 250}.{number % 250 + 1}"
         cluster.hosts[name] = Host(name, frozenset({"kube_node", "k8s_cluster"}), {"ip": address})
-        cluster.found[name] = {**whole_cluster.probe("n2"), "etcd": None}
-        node = {**whole_cluster.node("n2"), "name": name, "addresses": [address]}
+        cluster.found[name] = {**healthy_cluster.probe("n2"), "etcd": None}
+        node = {**healthy_cluster.node("n2"), "name": name, "addresses": [address]}
         cluster.found["n1"]["kubernetes"]["nodes"].append(node)
     return cluster
 

@@ -40,7 +40,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
     sysctl,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Skipped, Unknown
-from whole_cluster import ADDRESSES, DAY, NOW, lose, probe, whole
+from healthy_cluster import ADDRESSES, DAY, NOW, lose, probe, whole
 
 JUDGES = (
     etcd, control_plane, kubelet, nodes, pods, rules, dns, registries, certificates, sysctl, clock,

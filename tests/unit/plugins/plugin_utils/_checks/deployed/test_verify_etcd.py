@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model
     Cluster,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Unknown
-from whole_cluster import ADDRESSES, lose, member
+from healthy_cluster import ADDRESSES, lose, member
 
 FIX_MEMBER = Fix(
     "Correct the error in the etcd log, then restart etcd.",

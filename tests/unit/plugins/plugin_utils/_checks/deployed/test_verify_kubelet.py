@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
     registries,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Skipped, Unknown
-from whole_cluster import ADDRESSES, NOW, lose
+from healthy_cluster import ADDRESSES, NOW, lose
 
 
 def judged(judge, cluster) -> list[tuple[str, Any]]:

@@ -30,7 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model
     Cluster,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host, Unknown
-from whole_cluster import TAINT, lose, node
+from healthy_cluster import TAINT, lose, node
 
 RUN_AGAIN = Fix(
     "Deploy again, and check the output of Kubespray's role kubernetes/kubeadm for this host.",

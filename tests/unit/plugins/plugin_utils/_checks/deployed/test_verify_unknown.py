@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
     shape,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import CLUSTER
-from whole_cluster import lose, probe, whole
+from healthy_cluster import lose, probe, whole
 
 CRASHING = {
     "state": {"waiting": {"reason": "CrashLoopBackOff"}},

@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 from ansible.release import __version__ as core_version
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from packaging.version import Version
 
 DRIVER = Path(__file__).parent / "audit_tree.py"
@@ -77,7 +77,7 @@ class Tree:
             capture_output=True,
             text=True,
             check=False,
-            env=apart.environment(self.folder, ANSIBLE_CONFIG=str(config)),
+            env=isolated_ansible.environment(self.folder, ANSIBLE_CONFIG=str(config)),
         )
         assert done.returncode == 0, done.stderr
         result: dict[str, Any] = json.loads(done.stdout)

@@ -23,7 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.va
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
     KubesprayVariables,
 )
-from ansible_collections.k8n.cluster.tests.unit import apart, real_kubespray
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible, real_kubespray
 
 HOST = "n1"
 PASSWORD = b"of the vault"
@@ -99,7 +99,7 @@ def of_a_task(folder: Path, names: Sequence[str], roles: list[str], **play_vars:
     (folder / "site.yml").write_text(yaml.safe_dump(importing))
     (folder / "password").write_bytes(PASSWORD)
     extra = {"ansible_python_interpreter": sys.executable, "names": list(names)}
-    ran = apart.ansible(
+    ran = isolated_ansible.ansible(
         folder, "playbook", "-i", "inventory", "site.yml", "--vault-password-file", "password",
         "-e", json.dumps({**extra, **content(len(LADDER) - 1)}),
         ANSIBLE_COLLECTIONS_PATH=str(real_kubespray.COLLECTIONS), ANSIBLE_HASH_BEHAVIOUR=C.DEFAULT_HASH_BEHAVIOUR,

@@ -10,7 +10,7 @@ import json
 import sys
 from pathlib import Path
 
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 
 def test_time_service_that_cannot_be_installed_is_reported_without_failing(tmp_path: Path) -> None:
@@ -26,12 +26,12 @@ def test_time_service_that_cannot_be_installed_is_reported_without_failing(tmp_p
             "ansible_package_use": "k8n.cluster.nothing",
         },
         "tasks": [
-            {"include_tasks": str(apart.CHECKOUT / "roles/prepare/tasks/time_sync.yml")},
+            {"include_tasks": str(isolated_ansible.CHECKOUT / "roles/prepare/tasks/time_sync.yml")},
             {"debug": {"msg": "and goes on"}},
         ],
     }
     (tmp_path / "site.yml").write_text(json.dumps([play]))
-    done = apart.ansible(tmp_path, "playbook", "site.yml")
+    done = isolated_ansible.ansible(tmp_path, "playbook", "site.yml")
     assert done.returncode == 0, done.stdout
     assert "other 1 has no working time service: Could not find" in done.stdout
     assert 'package manager. Install and start one manually, such as chrony."' in done.stdout
