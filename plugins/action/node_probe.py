@@ -126,10 +126,10 @@ class ActionModule(CheckAction):
         else:
             found, problems = self._look_with(method, options, variables, judge.wants(host, off))
         if user := self.value(variables, "ansible_become_user"):
-            problems = [*problems, *access.become_user_wrong(user, "ansible_become_user")]
+            problems = [*problems, *access.check_become_user(user, "ansible_become_user")]
         else:
             origin = "--become-user, ANSIBLE_BECOME_USER or become_user in ansible.cfg"
-            problems = [*problems, *access.become_user_wrong(self._task.become_user, origin)]
+            problems = [*problems, *access.check_become_user(self._task.become_user, origin)]
         answer = take(found.pop("answer", None), _SUBJECTS)
         values.update(found)
         values.update(_summary(answer))

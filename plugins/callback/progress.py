@@ -161,7 +161,7 @@ class CallbackModule(CallbackBase):
         return self._run.line(columns)
 
     def _folded(self, text: str) -> bool:
-        return self._run.says_nothing(text)
+        return self._run.is_log_only(text)
 
     def _say(self, text: str, color: str | None = None) -> None:
         self._screen.say(text, _COLORS.get(color or ""))

@@ -170,7 +170,7 @@ def _report(given: Any) -> None:
 
 
 def _kubeconfig(given: str) -> None:
-    made = kubeconfig.remade(
+    made = kubeconfig.rebuild(
         base64.b64encode(given.encode("utf-8", "replace")).decode(), "10.1.1.1"
     )
     data = yaml.safe_load(made)

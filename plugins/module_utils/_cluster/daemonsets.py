@@ -45,7 +45,7 @@ def lacking(sets: Any, nodes: Any, owned: Collection[Workload]) -> list[dict[str
         missing = [
             node
             for node in nodes["items"]
-            if is_meant_for(spec, node)
+            if is_expected_on(spec, node)
             and ("DaemonSet", name, node["metadata"]["name"]) not in owned
         ]
         if missing:
@@ -56,7 +56,7 @@ def lacking(sets: Any, nodes: Any, owned: Collection[Workload]) -> list[dict[str
                     "missing": [
                         {
                             "node": node["metadata"]["name"],
-                            "excluded": not is_meant_for(spec, node, by_name=True),
+                            "excluded": not is_expected_on(spec, node, by_name=True),
                         }
                         for node in missing
                     ],
@@ -66,7 +66,7 @@ def lacking(sets: Any, nodes: Any, owned: Collection[Workload]) -> list[dict[str
     return found
 
 
-def is_meant_for(spec: Any, node: Any, by_name: bool = False) -> bool:
+def is_expected_on(spec: Any, node: Any, by_name: bool = False) -> bool:
     """Return whether a pod with this spec is expected on the node.
 
     For a system-node-critical spec, a rule that excludes the node by name is ignored unless `by_name` is true. A rule

@@ -55,7 +55,7 @@ class Service:
         except RecoveryError as exc:
             raise RecoveryError("etcd has not started. Fix the error in the etcd journal") from exc
 
-    def start_among(self, peers: Sequence[str]) -> None:
+    def join_cluster(self, peers: Sequence[str]) -> None:
         """Start a member without data, joining the existing cluster of `peers` (NAME=URL each)."""
         env = _DROP_IN.with_suffix(".env")
         env.parent.mkdir(parents=True, exist_ok=True)
@@ -106,7 +106,7 @@ class StaticPod:
         self.resume()
         wait_until_ok(self._not_serving, self._timeout, RecoveryError)
 
-    def start_among(self, peers: Sequence[str]) -> None:
+    def join_cluster(self, peers: Sequence[str]) -> None:
         self.stop()
         content = self._stopped.read_text(encoding="utf-8")
         content = re.sub(r"(?m)^ *- --initial-cluster-state=.*\n", "", content)

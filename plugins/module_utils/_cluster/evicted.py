@@ -180,7 +180,7 @@ class Records:
             ) from exc
 
 
-def holding_up(node: str, listed: Lister) -> Iterator[str]:
+def drain_blockers(node: str, listed: Lister) -> Iterator[str]:
     """The pods that a drain has not removed yet, and the exhausted budgets in their namespaces."""
     blocked = set()
     for metadata in listed(

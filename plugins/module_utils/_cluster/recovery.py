@@ -235,7 +235,7 @@ class Member:
             f"{self._name if self._url in each['urls'] else each['id']}={each['urls'][0]}"
             for each in self._members()
         ]
-        self._process.start_among(peers)
+        self._process.join_cluster(peers)
         self._until(self._promote)
         return True
 

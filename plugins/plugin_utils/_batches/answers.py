@@ -40,7 +40,7 @@ _OF_ALL = {check.id for check in REGISTRY.values() if check.place != HOST} | {
 _UNREADABLE = (OSError, OutsideError, ValueError, KeyError, TypeError, AttributeError, RecursionError)  # fmt: skip
 
 
-class Said(NamedTuple):
+class HostEntry(NamedTuple):
     """A host's entry in a batch: the checked address, its results by name, and when its facts were gathered."""
 
     address: str
@@ -53,7 +53,7 @@ class Batch(NamedTuple):
 
     started: datetime
     took: timedelta
-    hosts: Mapping[str, Said]
+    hosts: Mapping[str, HostEntry]
 
 
 def written(time: datetime) -> str:
@@ -76,7 +76,7 @@ def _parse(data: Mapping[str, Any]) -> Batch:
     for host, said in data["hosts"].items():
         # Files from release 0.1.0 have no workload result.
         results = {name: dict(each) for name, each in {"workload": {}, **said["results"]}.items()}
-        hosts[host] = Said(str(said["address"]), results, str(said.get("gathered", "")))
+        hosts[host] = HostEntry(str(said["address"]), results, str(said.get("gathered", "")))
     started = _time(data["started"])
     return Batch(started, _time(data["ended"]) - started, hosts)
 
@@ -84,7 +84,7 @@ def _parse(data: Mapping[str, Any]) -> Batch:
 STATE = StateFile(Path(FILE), 1, _parse, "Run the affected batch again.", max_bytes=_MOST_BYTES)
 
 
-def text(started: str, ended: datetime, hosts: Mapping[str, Said]) -> str:
+def text(started: str, ended: datetime, hosts: Mapping[str, HostEntry]) -> str:
     """Return the content of answers.json. `started` is empty if no result depends on the time."""
     end = written(ended)
     said = {
@@ -147,7 +147,7 @@ def of_report(path: Path) -> Batch | None:
         if report["schema_version"] != SCHEMA_VERSION:
             return None
         hosts = {
-            each["name"]: Said(each["address"] or "", {"probes": _probe(each)})
+            each["name"]: HostEntry(each["address"] or "", {"probes": _probe(each)})
             for each in report["hosts"]
         }
         return Batch(_time(report["started"]), timedelta(), hosts)

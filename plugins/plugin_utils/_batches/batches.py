@@ -261,12 +261,12 @@ def _batch(folder: Path, playbook: str, number: int, now: datetime) -> answers.B
 
 
 def _usable(
-    found: Mapping[str, answers.Said],
+    found: Mapping[str, answers.HostEntry],
     hosts: Mapping[str, str],
     gathered: Callable[[str], str] | None,
     number: int,
     command: str,
-) -> tuple[dict[str, answers.Said], list[str]]:
+) -> tuple[dict[str, answers.HostEntry], list[str]]:
     """Return the batch's usable host results, and messages that explain why the others are not."""
     usable, others, stale, why = {}, [], [], []
     for name, each in found.items():

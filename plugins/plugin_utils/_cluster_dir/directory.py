@@ -70,7 +70,7 @@ def resolve(given: str) -> Path:
     return path
 
 
-def mixed_up(config: str | None, playbooks: Iterable[str], here: Path) -> list[str]:
+def wrong_cluster_errors(config: str | None, playbooks: Iterable[str], here: Path) -> list[str]:
     """Return an error if a playbook in or run from this cluster directory would act on another cluster.
 
     `config` is ANSIBLE_CONFIG. A cluster directory's activate script sets it, and it stays in effect in other

@@ -56,7 +56,7 @@ class KubeconfigError(Exception):
         self.mistakes = mistakes
 
 
-def remade(content: str, address: str, known: Collection[str] = ()) -> str:
+def rebuild(content: str, address: str, known: Collection[str] = ()) -> str:
     """Rebuild a host's kubeconfig, given as base64 in `content`. Raises KubeconfigError.
 
     The server's host is replaced by `address`, unless it is one of the inventory's other API addresses in `known`.

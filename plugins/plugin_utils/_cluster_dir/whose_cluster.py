@@ -25,9 +25,9 @@ def inventories() -> list[str]:
 
 
 def mistakes() -> list[str]:
-    """Return the errors of directory.mixed_up for this run. With -i the cluster is explicit, so there are none."""
+    """Return the errors of directory.wrong_cluster_errors for this run, or none if -i names the cluster."""
     if inventories():
         return []
-    return directory.mixed_up(
+    return directory.wrong_cluster_errors(
         os.environ.get("ANSIBLE_CONFIG"), context.CLIARGS.get("args") or (), Path.cwd()
     )

@@ -176,7 +176,7 @@ class Run:
             )
         self._unannounced_play = ""
 
-    def says_nothing(self, text: str) -> bool:
+    def is_log_only(self, text: str) -> bool:
         """Return True if this output of Ansible should go only to the log."""
         return quiet.warning(text, self._task_path)
 

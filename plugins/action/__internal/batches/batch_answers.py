@@ -46,7 +46,7 @@ class ActionModule(ControllerAction):
             if all(isinstance(each, Mapping) for each in results.values()):
                 its = task_vars["hostvars"][host]
                 address = quorum.address_of(Settled(its))
-                hosts[host] = answers.Said(address, results, answers.gathered(its))
+                hosts[host] = answers.HostEntry(address, results, answers.gathered(its))
         path = Path(arguments["dest"]) / answers.FILE
         if self._task.check_mode:
             say("\nBatch results are not saved in check mode.\n")

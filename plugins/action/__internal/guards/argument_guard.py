@@ -33,7 +33,7 @@ class ActionModule(ControllerAction):
         if view.root is None or not any(map(task_vars.get, passed.VARIABLES)):
             return {"rejected": []}
         values = view.variables.of_host(host)
-        trials = [*passed.to_try(values)]
+        trials = [*passed.arguments_to_test(values)]
         result = self._execute_module(
             "k8n.cluster.argument_guard", {**arguments, "trials": trials}, task_vars=task_vars
         )

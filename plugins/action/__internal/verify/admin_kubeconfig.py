@@ -48,7 +48,7 @@ class ActionModule(ControllerAction):
                 "inventory file with -i.",
             )
         try:
-            text = kubeconfig.remade(
+            text = kubeconfig.rebuild(
                 str(arguments["slurped"].get("content")), arguments["address"], known
             )
         except kubeconfig.KubeconfigError as exc:

@@ -190,7 +190,7 @@ def main() -> None:
     except (node_drain.KubectlError, AskError, OSError) as exc:
         with suppress(AskError):
             waiting = (
-                [*evicted.holding_up(node, listed)]
+                [*evicted.drain_blockers(node, listed)]
                 if state == "drained" and given["progress"]
                 else []
             )

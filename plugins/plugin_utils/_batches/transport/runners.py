@@ -237,7 +237,7 @@ class Sender:
         return why
 
 
-class GiveUp:
+class Watchdog:
     """A watchdog that kills the connection to a runner after `seconds` without output, or when `stopped` is set."""
 
     def __init__(self, seconds: float, stopped: threading.Event) -> None:
@@ -265,7 +265,7 @@ def send(
     job: Job,
     at: Callable[[str], None],
     names: Sequence[str] = (),
-    give_up: GiveUp | None = None,
+    watchdog: Watchdog | None = None,
 ) -> Received:
     """Run a batch with the payload in root. Returns STATUS, OUTPUT, the named files, and why the runner is lost."""
     with tempfile.TemporaryFile() as errors:
@@ -275,14 +275,14 @@ def send(
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=errors,
-                start_new_session=bool(give_up),
+                start_new_session=bool(watchdog),
             ) as process:
                 files: dict[str, bytes] = {}
-                if give_up:
-                    threading.Thread(target=give_up.watch, args=(process,), daemon=True).start()
+                if watchdog:
+                    threading.Thread(target=watchdog.watch, args=(process,), daemon=True).start()
                 try:
                     _transmit(cast("BinaryIO", process.stdin), root, job)
-                    heard = give_up.heard if give_up else lambda: None
+                    heard = watchdog.heard if watchdog else lambda: None
                     files, why = receive(
                         cast("BinaryIO", process.stdout), (STATUS, OUTPUT, *names), at, heard
                     )
@@ -297,7 +297,7 @@ def send(
         errors.seek(0)
         said = errors.read()[-_MAX_STDERR_BYTES:].decode("utf-8", "replace").split("\n")
     last = next((line.strip() for line in reversed(said) if line.strip()), why)
-    return Received({}, give_up.why if give_up and give_up.why else last)
+    return Received({}, watchdog.why if watchdog and watchdog.why else last)
 
 
 def _transmit(stream: BinaryIO, root: Path, job: Job) -> None:

@@ -175,7 +175,7 @@ class Rollout:
                     Path(root),
                     job,
                     partial(self._tasks.__setitem__, job.number),
-                    give_up=runners.GiveUp(SILENCE_SECONDS, self.stopped),
+                    watchdog=runners.Watchdog(SILENCE_SECONDS, self.stopped),
                 )
         finally:
             self._tasks[job.number] = "fencing: waiting for its last commands"

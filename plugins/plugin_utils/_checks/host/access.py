@@ -60,7 +60,7 @@ def become_failed(method: str, error: str) -> Problem:
     )
 
 
-def become_user_wrong(user: object, origin: str) -> list[Problem]:
+def check_become_user(user: object, origin: str) -> list[Problem]:
     """Block if the become user is not root. The sudo checks test root, but Kubespray runs as the become user."""
     if str(user or "root") in ("root", "0", "#0"):
         return []

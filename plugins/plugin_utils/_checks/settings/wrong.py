@@ -62,7 +62,7 @@ _MOST = 5
 
 
 def judge(
-    wrong_images: Sequence[images.Wrong],
+    wrong_images: Sequence[images.InvalidName],
     wrong_urls: Mapping[str, str],
     kubernetes: versions.Kubernetes,
     mirrors: str = "",
@@ -103,7 +103,7 @@ def _kubernetes(found: versions.Kubernetes) -> Iterator[Finding]:
         yield block("kube_version_unknown", found.sentence, versions.fix_for(found))
 
 
-def _images(wrong: Sequence[images.Wrong]) -> Iterator[Problem]:
+def _images(wrong: Sequence[images.InvalidName]) -> Iterator[Problem]:
     for each in wrong:
         better = f", for example {each.variable}: {each.name}" if each.name else ""
         yield block(

@@ -73,7 +73,7 @@ def _is_denied(workload: Workload, layer: Layer) -> bool:
     if not workload.policies or layer.check == KUBELET:
         return False
 
-    def nothing_passes(of: Layer) -> bool:
+    def all_probes_fail(of: Layer) -> bool:
         probes = _of(workload, of)
         # Network plugins let a node reach its own pods, whatever the policies.
         relevant = [each for each in probes if each.source != each.target] or probes
@@ -82,7 +82,7 @@ def _is_denied(workload: Workload, layer: Layer) -> bool:
     between_pods = next(each for each in LAYERS if each.check == NETWORK)
     # A network policy cannot filter by packet size.
     by_size = layer.kinds[0] in (kinds.MTU, kinds.STREAM)
-    return nothing_passes(between_pods) or (not by_size and nothing_passes(layer))
+    return all_probes_fail(between_pods) or (not by_size and all_probes_fail(layer))
 
 
 def _problems(

@@ -141,7 +141,7 @@ def wanted(kubespray: Kubespray, asked_for: str, search_path: str) -> Python:
     pythons = list(candidates)
     chosen = choose(pythons, window)
     if chosen is None:
-        fix = none_fits(pythons, window, _apt_packages())
+        fix = no_python_error(pythons, window, _apt_packages())
         raise PythonError(
             Fix(
                 f"Kubespray {kubespray.version} requires ansible-core {kubespray.window}, which {fix.text}",
@@ -164,7 +164,9 @@ def choose(pythons: Iterable[Python], window: SpecifierSet) -> Python | None:
     return fitting[0] if fitting else None
 
 
-def none_fits(pythons: Iterable[Python], window: SpecifierSet, packages: Iterable[str]) -> Fix:
+def no_python_error(
+    pythons: Iterable[Python], window: SpecifierSet, packages: Iterable[str]
+) -> Fix:
     """Build the error for "no compatible Python": required versions, found versions and install commands.
 
     `packages` are the package names that apt offers.

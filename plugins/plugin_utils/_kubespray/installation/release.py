@@ -44,7 +44,7 @@ _START_SECONDS = 60
 
 
 @dataclass(frozen=True)
-class Sound:
+class ValidRelease:
     """The versions installed in a release that meets all of Kubespray's requirements."""
 
     kubespray: str
@@ -93,7 +93,7 @@ def extra_requirements(ara: bool) -> list[str]:
     return [DISTLIB, ARA] if ara else [DISTLIB]
 
 
-def check(release: Path, ara: bool) -> Sound:
+def check(release: Path, ara: bool) -> ValidRelease:
     """Verify a release against its Kubespray's requirements, and return the versions. Raises ReleaseError."""
     python = _python_version(release)
     try:
@@ -124,10 +124,10 @@ def check(release: Path, ara: bool) -> Sound:
             f"Kubespray {kubespray.version} has missing dependencies in {release}:\n"
             + "\n".join(f"  - {mistake}" for mistake in mistakes)
         )
-    return Sound(kubespray.version, str(core), python)
+    return ValidRelease(kubespray.version, str(core), python)
 
 
-def usage(sound: Sound, activate: str) -> str:
+def usage(sound: ValidRelease, activate: str) -> str:
     """Return the final message of the installation. Its last line is the command to copy."""
     return (
         f"Kubespray {sound.kubespray}, ansible-core {sound.ansible_core}, Python {sound.python}. "

@@ -32,7 +32,7 @@ _PLUGINS = ("kube_apiserver_enable_admission_plugins", "kube_apiserver_disable_a
 VARIABLES = frozenset({"kube_feature_gates", *GATES.values(), *FLAGS.values(), *_PLUGINS})
 
 
-def to_try(values: Values) -> Iterator[dict[str, Any]]:
+def arguments_to_test(values: Values) -> Iterator[dict[str, Any]]:
     """Yield the gate, flag and plugin names to test on one host. Flag values may be secret and are omitted."""
     runs_api = "kube_control_plane" in values.raw("group_names")
     for component in FLAGS if runs_api else ("kubelet",):

@@ -30,7 +30,7 @@ _OF_IMAGES = re.compile(r"registry_host|\w+_image_repo")
 _MIRRORS = "containerd_registries_mirrors"
 
 
-class Wrong(NamedTuple):
+class InvalidName(NamedTuple):
     """A variable with an invalid registry or image name. `name` is the suggested correction, or ""."""
 
     variable: str
@@ -57,7 +57,7 @@ def registry(image: Any) -> str | None:
     return first if is_host or not slash else _DEFAULT_REGISTRY
 
 
-def wrong(values: Values) -> list[Wrong]:
+def wrong(values: Values) -> list[InvalidName]:
     """Return the variables that should hold a registry or image name prefix but have an invalid value.
 
     A variable that only inherits the invalid value from another is not reported.
@@ -73,8 +73,8 @@ def wrong(values: Values) -> list[Wrong]:
         for name in found
         if not any(other in _mentioned(values.raw(name)) for other in found if other != name)
     ]
-    return [Wrong(name, shown(found[name]), suggested(found[name])) for name in own] + [
-        Wrong(f"{_MIRRORS} (prefix)", shown(prefix), suggested(prefix))
+    return [InvalidName(name, shown(found[name]), suggested(found[name])) for name in own] + [
+        InvalidName(f"{_MIRRORS} (prefix)", shown(prefix), suggested(prefix))
         for prefix in _prefixes(values)
     ]
 

@@ -270,7 +270,7 @@ def asked(folder: Path, number: int, hosts: dict[str, object], minute: int) -> N
     """Write the host results of a batch that ran for 30 seconds."""
     ended = NOW.replace(minute=minute, second=30)
     said = {
-        host: answers.Said("", {"probes": result, "states": {"ran": True}})
+        host: answers.HostEntry("", {"probes": result, "states": {"ran": True}})
         for host, result in hosts.items()
     }
     text = answers.text(answers.written(ended.replace(second=0)), ended, said)

@@ -53,7 +53,7 @@ class Mock:
     def write(self, root, _reached, extra, _ssh):
         self.extra[root] = extra
 
-    def send(self, runner, root, job, _at, give_up):
+    def send(self, runner, root, job, _at, watchdog):
         hosts = job.options[-1].split(",")
         self.unavailable[-1].update(hosts)
         if runner == "rack":

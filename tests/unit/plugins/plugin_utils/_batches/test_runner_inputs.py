@@ -97,6 +97,6 @@ def test_bad_options_are_refused(name, value):
 
 
 def test_a_runner_without_output_is_lost(tmp_path):
-    job, give_up = runners.Job(1, "play.yml", ()), runners.GiveUp(0, threading.Event())
-    found = runners.send("sh -c 'sleep 600; true'", tmp_path, job, print, give_up=give_up)
+    job, watchdog = runners.Job(1, "play.yml", ()), runners.Watchdog(0, threading.Event())
+    found = runners.send("sh -c 'sleep 600; true'", tmp_path, job, print, watchdog=watchdog)
     assert found == ({}, "no output for 0 s")

@@ -123,16 +123,18 @@ def test_ansible_config_of_another_cluster_directory_is_rejected(tmp_path):
         f"{config}, set by that directory's activate script. Run first: "
     )
     export = f"export ANSIBLE_CONFIG={here}/ansible.cfg"
-    assert directory.mixed_up(config, ["k8n.cluster.reset"], here) == [said + export]
-    assert directory.mixed_up(config, [str(here / "site.yml")], there) == [said + export]
+    assert directory.wrong_cluster_errors(config, ["k8n.cluster.reset"], here) == [said + export]
+    assert directory.wrong_cluster_errors(config, [str(here / "site.yml")], there) == [
+        said + export
+    ]
     (here / "activate").touch()
-    assert directory.mixed_up(config, [], here) == [f"{said}. {here}/activate"]
+    assert directory.wrong_cluster_errors(config, [], here) == [f"{said}. {here}/activate"]
     # Allowed: the playbook belongs to the configured cluster (as with up), no config is set, or either directory is not
     # a cluster directory.
-    assert directory.mixed_up(config, [str(there / "site.yml")], here) == []
-    assert directory.mixed_up(None, [], here) == []
-    assert directory.mixed_up(config, [], no_cluster) == []
-    assert directory.mixed_up(str(no_cluster / "ansible.cfg"), [], here) == []
+    assert directory.wrong_cluster_errors(config, [str(there / "site.yml")], here) == []
+    assert directory.wrong_cluster_errors(None, [], here) == []
+    assert directory.wrong_cluster_errors(config, [], no_cluster) == []
+    assert directory.wrong_cluster_errors(str(no_cluster / "ansible.cfg"), [], here) == []
 
 
 def fake_python(path: Path, output: str) -> Path:

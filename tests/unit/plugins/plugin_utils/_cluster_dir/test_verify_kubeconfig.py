@@ -12,7 +12,7 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.kubeconfig import (
     KubeconfigError,
-    remade,
+    rebuild,
 )
 
 # As kubeadm writes it.
@@ -61,12 +61,12 @@ def changed(place: str, value: Any) -> str:
 
 def refusal(text: str | bytes) -> list[str]:
     with pytest.raises(KubeconfigError) as raised:
-        remade(encoded(text), "192.0.2.2")
+        rebuild(encoded(text), "192.0.2.2")
     return raised.value.mistakes
 
 
 def test_standard_admin_conf_is_accepted_with_the_new_address() -> None:
-    text = remade(encoded(ADMIN_CONF), "192.0.2.2")
+    text = rebuild(encoded(ADMIN_CONF), "192.0.2.2")
 
     wanted = yaml.safe_load(ADMIN_CONF.replace("127.0.0.1", "192.0.2.2"))
     del wanted["preferences"]
@@ -90,7 +90,7 @@ def test_standard_admin_conf_is_accepted_with_the_new_address() -> None:
 def test_server_address_comes_from_the_inventory(server: str, address: str, written: str) -> None:
     content = encoded(ADMIN_CONF.replace("https://127.0.0.1:6443", server))
 
-    text = remade(content, address, {"lb-apiserver.kubernetes.local", "2001:db8::9"})
+    text = rebuild(content, address, {"lb-apiserver.kubernetes.local", "2001:db8::9"})
 
     assert yaml.safe_load(text)["clusters"][0]["cluster"]["server"] == written
 
@@ -190,7 +190,7 @@ def test_malformed_or_oversized_kubeconfig_is_rejected(text: str | bytes, mistak
 
 def test_invalid_base64_content_is_rejected() -> None:
     with pytest.raises(KubeconfigError, match=r"^it is not YAML$"):
-        remade("None", "192.0.2.2")
+        rebuild("None", "192.0.2.2")
 
 
 def test_all_errors_are_reported_together() -> None:

@@ -76,7 +76,7 @@ def test_unsuitable_pythons_are_not_chosen(found: list[Python]) -> None:
 def test_error_lists_required_and_found_pythons_and_apt_packages() -> None:
     found = [Python("/usr/bin/python3", (3, 11, 2), False), PYENV[0]]
     offered = ["python3.11", "python3.11-venv", "python3.9-venv"]
-    assert pythons.none_fits(found, V2_31, offered) == (
+    assert pythons.no_python_error(found, V2_31, offered) == (
         "runs on Python 3.11 to 3.13 with venv; found 3.9.0 (/home/me/.pyenv/versions/3.9.0/bin/python3), "
         "3.11.2 (/usr/bin/python3, without venv). "
         "Install a supported Python, then run the playbook again.\nRun on the control node as root:\n"
@@ -85,7 +85,7 @@ def test_error_lists_required_and_found_pythons_and_apt_packages() -> None:
 
 
 def test_uv_and_pyenv_are_suggested_if_apt_has_no_suitable_python() -> None:
-    assert pythons.none_fits([], V2_31, ["python3.9-venv"]) == (
+    assert pythons.no_python_error([], V2_31, ["python3.9-venv"]) == (
         "runs on Python 3.11 to 3.13 with venv; found none. "
         "Install a supported Python, then run the playbook again.\nWith uv, "
         "run on the control node:\n  uv python install 3.13\n"
@@ -94,7 +94,7 @@ def test_uv_and_pyenv_are_suggested_if_apt_has_no_suitable_python() -> None:
 
 
 def test_unknown_ansible_core_has_no_maximum_python() -> None:
-    said = pythons.none_fits([], SpecifierSet(">=2.30"), [])
+    said = pythons.no_python_error([], SpecifierSet(">=2.30"), [])
     assert said.startswith("runs on Python 3.13 or later with venv; found none.")
 
 

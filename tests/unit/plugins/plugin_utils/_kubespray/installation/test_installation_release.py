@@ -29,7 +29,7 @@ def lacks(path: Path, ara: bool = False) -> list[str]:
 
 
 def test_complete_release_passes_the_check(sound: Path) -> None:
-    assert release.check(sound, ara=False) == release.Sound("2.31.0", "2.18.19", PYTHON)
+    assert release.check(sound, ara=False) == release.ValidRelease("2.31.0", "2.18.19", PYTHON)
 
 
 def test_all_missing_or_mismatched_dependencies_are_reported_together(sound: Path) -> None:
@@ -129,7 +129,7 @@ def test_a_broken_record_is_an_error(sound: Path, text: str) -> None:
 
 
 def test_usage_message_ends_with_a_pasteable_command() -> None:
-    said = release.usage(release.Sound("2.31.0", "2.18.19", "3.11.2"), "/srv/a b/activate")
+    said = release.usage(release.ValidRelease("2.31.0", "2.18.19", "3.11.2"), "/srv/a b/activate")
     assert said == (
         "Kubespray 2.31.0, ansible-core 2.18.19, Python 3.11.2. To use them in this shell:\n"
         ". '/srv/a b/activate'"

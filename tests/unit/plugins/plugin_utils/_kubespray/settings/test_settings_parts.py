@@ -619,7 +619,9 @@ def test_supported_versions_need_kubeadm_kubelet_and_kubectl_checksums(values: M
 
 
 def test_messages_for_invalid_registry_and_download_url() -> None:
-    judged = wrong.judge([images.Wrong("registry_host", "http://r/", "r")], {"a_url": "b/c"}, GOOD)
+    judged = wrong.judge(
+        [images.InvalidName("registry_host", "http://r/", "r")], {"a_url": "b/c"}, GOOD
+    )
 
     assert judged.problems == [
         block(
