@@ -87,6 +87,7 @@ WRAPPER = """\
     - fail: {msg: smoke test}
 """
 LOGS = {"raw": "echo 'step {{ note | default() }}' $(ls {{ k8n_lock_dir }} | wc -l) >> {{ log }}"}
+NAMED = {"name": "Of a step", "raw": "true"}
 WAITS = {
     "name": "Long task",
     "raw": "echo $$ >> {{ log }}.pid; until [ -e {{ log }}.go ]; do sleep 0.2; done",
@@ -177,9 +178,21 @@ def test_imported_apply_runs_its_steps_with_the_import_variables_under_the_lock(
     assert site.log() == ["on", "step west {{ 6*7 }} 1", "off True 1"]
 
 
+def assert_one_log_and_summary(site, output, summary):
+    (log,) = site.directory.glob("logs/*.log")
+    assert re.findall(r"^STEP|Of a step", log.read_text(), re.M)[:2] == ["STEP", "Of a step"]
+    assert re.findall("Full log: (.+)", output) == [str(log)]
+    assert re.findall("^(DONE|STOPPED|SLOWEST)", output, re.M) == [summary]
+    done = [*map(int, re.findall(r"^PLAY .* (\d+)/\d+  ", output, re.M))]
+    assert len(done) > 3
+    assert done == sorted(done)
+
+
 def test_a_failed_step_stops_the_playbook_and_releases_the_lock(site):
-    site.plan({"fail": {}}, steps=2)
+    site.plan(NAMED, {"fail": {"msg": "disk full"}}, steps=2)
     output = site.run("wrapper.yml", code=2, ANSIBLE_STDOUT_CALLBACK="k8n.cluster.progress")
+    assert_one_log_and_summary(site, output, "STOPPED")
+    assert "disk full" in output.partition("\nCAUSE\n")[2]
     assert "STOPPED in step 1 of 2" in output
     assert "STEP 2" not in output
     assert "TO GO ON" not in output
@@ -427,17 +440,8 @@ def test_the_deprecated_lookup_runs_the_steps_once(site):
     assert site.log() == ["step  1"]
 
 
-@pytest.mark.parametrize("fails", [False, True])
-def test_an_operation_has_one_log_and_one_summary(site, fails):
-    site.plan({"name": "Of a step", **LOGS}, {"fail": {"msg": "disk full"}, "when": fails}, steps=2)
-    output = site.run(
-        "k8n.cluster.apply", code=2 * fails, ANSIBLE_STDOUT_CALLBACK="k8n.cluster.progress"
-    )
-    (log,) = site.directory.glob("logs/*.log")
-    assert re.findall(r"^STEP|Of a step", log.read_text(), re.M)[:2] == ["STEP", "Of a step"]
-    assert re.findall("Full log: (.+)", output) == [str(log)]
-    assert re.findall("^(DONE|STOPPED|SLOWEST)", output, re.M) == ["STOPPED" if fails else "DONE"]
-    assert ("disk full" in output.partition("\nCAUSE\n")[2]) == fails
-    done = [*map(int, re.findall(r"^PLAY .* (\d+)/\d+  ", output, re.M))]
-    assert len(done) > 3
-    assert done == sorted(done)
+def test_an_operation_has_one_log_and_one_summary(site):
+    site.plan(NAMED, steps=2)
+    output = site.run("k8n.cluster.apply", code=0, ANSIBLE_STDOUT_CALLBACK="k8n.cluster.progress")
+    assert_one_log_and_summary(site, output, "DONE")
+    assert "\nCAUSE\n" not in output

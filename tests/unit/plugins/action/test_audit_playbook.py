@@ -109,7 +109,10 @@ def hostile(site: Site, monkeypatch: pytest.MonkeyPatch) -> Site:
 
 
 def test_host_facts_cannot_select_the_audited_playbook(hostile: Site) -> None:
-    """ignore_assert_errors would turn off every unaudited assertion along with the waived one."""
+    """ignore_assert_errors would turn off every unaudited assertion along with the waived one.
+
+    The failing node c is audited although the inventory has no group k8s_cluster.
+    """
     hostile.write(
         "collections/ansible_collections/kubernetes_sigs/kubespray/playbooks/reset.yml",
         "- hosts: all\n  gather_facts: false\n  roles: [validate]\n",
@@ -160,12 +163,6 @@ def test_waiver_keeps_an_unquoted_date_and_a_comma_in_its_reason(site: Site, wri
     assert code == 0, said
 
 
-def test_list_given_as_a_string_on_the_command_line_is_parsed(site: Site) -> None:
-    code, said = site.play("k8n.cluster.audit", "-e", 'k8n_waivers=["even_etcd"]')
-    assert "accepted by the extra variable k8n_waivers: no reason given" in said
-    assert code == 0, said
-
-
 def test_failing_waiver_template_is_an_error_not_an_empty_list(site: Site) -> None:
     site.write("group_vars/all.yml", "k8n_waivers: '{{ nowhere }}'\n")
     code, said = site.play("k8n.cluster.audit")
@@ -185,17 +182,11 @@ def test_waivers_that_differ_between_hosts_are_rejected(site: Site) -> None:
     ) in said
 
 
-def test_node_is_audited_if_the_inventory_has_no_k8s_cluster_group(site: Site) -> None:
-    site.write("host_vars/c.yml", "memory: 5\n")
-    code, said = site.play("k8n.cluster.audit")
-    assert code == 2
-    assert "FAILS stop_if_small: Stop if small expected: memory > 10 on c: memory is 5" in said
-
-
-def test_free_strategy_does_not_change_the_audit_result(site: Site) -> None:
+def test_waiver_list_given_as_a_string_works_under_the_free_strategy(site: Site) -> None:
     code, said = site.play(
-        "k8n.cluster.audit", "-e", "k8n_waivers=even_etcd", ANSIBLE_STRATEGY="free"
+        "k8n.cluster.audit", "-e", 'k8n_waivers=["even_etcd"]', ANSIBLE_STRATEGY="free"
     )
+    assert "accepted by the extra variable k8n_waivers: no reason given" in said
     assert (
         "has 3 that ignore_assert_errors would switch off. 2 pass, 0 do not apply here, 1 fail."
         in said
@@ -207,7 +198,7 @@ def test_free_strategy_does_not_change_the_audit_result(site: Site) -> None:
 WITNESS = """
 import ansible.template
 from ansible.vars import manager
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import template_engine
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import template_engine
 
 class FilterModule:
     def filters(self):
