@@ -37,7 +37,7 @@ import os
 
 from ansible import constants as C
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import compiled_code
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import compiled_code
 
 
 class CallbackModule(CallbackBase):

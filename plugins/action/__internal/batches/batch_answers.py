@@ -24,7 +24,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import cou
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_report/answers."""
+    """Action plugin that delegates to plugin_utils/_batches/answers."""
 
     spec: ClassVar = {
         "results": {"type": "dict", "required": True},

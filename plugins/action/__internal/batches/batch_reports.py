@@ -27,7 +27,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import Mis
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_report/batches."""
+    """Action plugin that delegates to plugin_utils/_batches/batches."""
 
     spec: ClassVar = {"src": {"type": "path", "required": True}}
 

@@ -31,7 +31,7 @@ _OWN = "k8n.cluster"
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_report/runners."""
+    """Action plugin that delegates to plugin_utils/_batches/transport/runners."""
 
     _supports_check_mode = False
     spec: ClassVar = {

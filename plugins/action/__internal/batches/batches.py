@@ -30,7 +30,7 @@ _PATH = re.compile(r"[\w./@%+~-]+")
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_inventory/batches."""
+    """Action plugin that delegates to plugin_utils/_inventory/split."""
 
     spec: ClassVar = {
         "size": {"type": "int"},

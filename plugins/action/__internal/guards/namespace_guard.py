@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_lifecycle/cert_manager."""
+    """Action plugin that delegates to plugin_utils/_lifecycle/risks/cert_manager."""
 
     _requires_connection = True
     spec: ClassVar = LOGIN
