@@ -32,3 +32,10 @@ def path(kind, name, root=ROOT):
 def imported(kind, name):
     target = redirects(kind).get(name, name)
     return importlib.import_module(f"ansible_collections.k8n.cluster.plugins.{kind}.{target}")
+
+
+def playbook_names() -> list[str]:
+    """Return each playbook's path relative to playbooks/, without the suffix. Internal playbooks are included."""
+    folder = ROOT / "playbooks"
+    paths = (*folder.glob("*.yml"), *folder.glob("__internal/*.yml"))
+    return sorted(str(each.relative_to(folder).with_suffix("")) for each in paths)

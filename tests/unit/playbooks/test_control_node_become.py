@@ -54,15 +54,13 @@ def test_tasks_delegated_to_localhost_disable_become():
     assert [name for name, become in found if become is not False] == []
 
 
-@pytest.mark.parametrize(
-    "name", sorted({path.stem for path in ROOT.glob("playbooks/*.yml")} - EXEMPT)
-)
+@pytest.mark.parametrize("name", sorted(set(plugin_files.playbook_names()) - EXEMPT))
 def test_plays_on_localhost_disable_become_or_run_no_module(name):
     plays = yaml.safe_load((ROOT / f"playbooks/{name}.yml").read_text())
     local = [play for play in plays if "localhost" in play.get("hosts", "").split(":")]
     assert not [
         task["name"]
-        for task, variables in walk(local, ROOT / "playbooks")
+        for task, variables in walk(local, (ROOT / "playbooks" / name).parent)
         if connects(task)
         and "delegate_to" not in task
         and variables.get("ansible_become") is not False

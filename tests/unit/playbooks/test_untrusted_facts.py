@@ -19,6 +19,7 @@ import jinja2
 import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
+from ansible_collections.k8n.cluster.tests.unit import plugin_files
 from jinja2 import meta, nodes
 
 PLAYBOOKS = Path(collection.__file__).resolve().parents[3] / "playbooks"
@@ -133,7 +134,7 @@ def wrong(entry: Mapping[str, Any]) -> Iterator[str]:
         known |= {task.get("register", ""), *task.get("ansible.builtin.set_fact", ())}
 
 
-@pytest.mark.parametrize("playbook", sorted(path.stem for path in PLAYBOOKS.glob("*.yml")))
+@pytest.mark.parametrize("playbook", plugin_files.playbook_names())
 def test_no_host_fact_influences_a_decision(playbook: str) -> None:
     """To fix a failure, put the default in the play's vars, or use an action plugin, which ignores such facts."""
     plays = yaml.safe_load((PLAYBOOKS / f"{playbook}.yml").read_text())
@@ -149,7 +150,7 @@ def fact_leaks(play: Mapping[str, Any]) -> Iterator[str]:
             yield str(task["name"])
 
 
-@pytest.mark.parametrize("playbook", sorted(path.stem for path in PLAYBOOKS.glob("*.yml")))
+@pytest.mark.parametrize("playbook", plugin_files.playbook_names())
 def test_no_host_can_set_the_facts_of_another_host(playbook: str) -> None:
     """Some plays include localhost, whose variables control what the control node writes and installs."""
     plays = yaml.safe_load((PLAYBOOKS / f"{playbook}.yml").read_text())

@@ -19,8 +19,8 @@ from ansible_collections.k8n.cluster.plugins.modules.__internal.batches import b
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.plugins.action.test_batches_playbooks import (
     HOSTS,
+    comparable,
     play,
-    told,
 )
 
 SECRET = "correct horse"
@@ -59,7 +59,9 @@ def test_report_equals_a_single_run_even_if_a_runner_is_lost(folder: Path) -> No
     assert f"LOST: {lost}: r1: Connection refused. Its batch 1 is queued again." in output
     assert "2 of 2 batches | " in output
     assert code == 2
-    assert told(folder / "merged/preflight.json") == told(folder / "whole/preflight.json"), output
+    assert comparable(folder / "merged/preflight.json") == comparable(
+        folder / "whole/preflight.json"
+    ), output
 
     (folder / "batches/2/preflight.json").unlink()
     _code, output = play(folder, "run_batches", **variables | {"k8n_batch_runners": [lost]})

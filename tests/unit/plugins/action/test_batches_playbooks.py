@@ -94,7 +94,7 @@ def run(folder: Path, *command: str) -> subprocess.CompletedProcess[str]:
     )
 
 
-def told(path: Path) -> dict[str, Any]:
+def comparable(path: Path) -> dict[str, Any]:
     """Return a report without its start time and measured numbers, which differ between runs."""
     data = json.loads(path.read_text())
     del data["started"]
@@ -111,7 +111,9 @@ def test_merged_preflight_report_equals_that_of_a_single_run(folder: Path) -> No
     code, _output = play(folder, "preflight", k8n_report_dir="whole")
 
     assert merged.returncode == code == 2, merged.stdout
-    assert told(folder / "merged/preflight.json") == told(folder / "whole/preflight.json")
+    assert comparable(folder / "merged/preflight.json") == comparable(
+        folder / "whole/preflight.json"
+    )
     # A batch skips the checks that compare its hosts with those of other batches.
     alone = json.loads((folder / "batches/2/preflight.json").read_text())
     assert alone["left_out"] == ["cp"]
@@ -162,7 +164,7 @@ def test_merged_verify_report_equals_that_of_a_single_run(folder: Path) -> None:
     code, output = play(folder, "verify", k8n_report_dir="whole")
 
     assert merged.returncode == code == 2, merged.stdout
-    assert told(folder / "merged/verify.json") == told(folder / "whole/verify.json")
+    assert comparable(folder / "merged/verify.json") == comparable(folder / "whole/verify.json")
     assert (folder / ".k8n/hosts.json").read_text() == written
     hosts = json.loads((folder / "merged/verify.json").read_text())["hosts"]
     assert hosts[2]["checks"]["python_missing"]["status"] == "block", output
