@@ -37,7 +37,9 @@ def enabled(monkeypatch: pytest.MonkeyPatch) -> tuple[list[str], int]:
     return warnings, sum(getattr(*hook) is not function for hook, function in before.items())
 
 
-def test_installed_ansible_is_supported(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_installed_ansible_core_is_patched_without_a_warning(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     assert enabled(monkeypatch) == ([], 3)
 
 
@@ -57,7 +59,7 @@ def test_unsupported_ansible_is_not_patched(
     assert enabled(monkeypatch) == ([warning], 0)
 
 
-def test_abc_subclass_cache_is_filled_before_a_worker_starts() -> None:
+def test_python_isinstance_cache_is_warmed_before_each_worker_is_forked() -> None:
     happened: list[object] = []
 
     class Asked(Mapping):

@@ -35,7 +35,9 @@ def two_tasks(monkeypatch: pytest.MonkeyPatch, enabled: bool = True) -> list[str
     return warnings
 
 
-def test_plugins_are_loaded_before_each_task(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_filter_and_test_plugins_are_preloaded_before_each_task(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     calls = Calls()
 
     def all_(self: Jinja2Loader, *args: Any, **kwargs: Any) -> Iterator[Any]:

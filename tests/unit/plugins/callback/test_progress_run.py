@@ -63,7 +63,7 @@ def run(folder: Path, *arguments: str, callback: str = "k8n.cluster.progress") -
     return done.stdout, logs[0].read_text() if logs else ""
 
 
-def test_uninformative_output_is_only_logged(tmp_path: Path) -> None:
+def test_debug_noise_and_ignored_errors_go_to_the_log_but_not_the_screen(tmp_path: Path) -> None:
     screen, log = run(tmp_path)
     for text in (
         "required is: False",
@@ -101,7 +101,7 @@ def test_a_registered_secret_is_masked_in_the_log(tmp_path: Path) -> None:
     assert "correct-horse" not in "".join([screen, *written])
 
 
-def test_summary_is_printed_immediately_with_another_callback(tmp_path: Path) -> None:
+def test_node_summary_is_printed_before_the_recap_with_the_default_callback(tmp_path: Path) -> None:
     screen, _log = run(tmp_path, callback="default")
     assert f"\n{SUMMARY}" in screen
     assert screen.index("\nNODES") < screen.index("PLAY RECAP")

@@ -101,7 +101,9 @@ def hosts(inventory: InventoryData, group: str) -> list[str]:
     return [host.name for host in inventory.groups[group].get_hosts()]
 
 
-def test_generated_inventory_matches_a_hand_written_one(tmp_path: Path) -> None:
+def test_ip_list_generates_the_kubespray_groups_host_names_and_address_variables(
+    tmp_path: Path,
+) -> None:
     inventory = parse(source(tmp_path, ACCEPTANCE))
     everyone = [
         "node10-2",
@@ -141,7 +143,9 @@ def test_generated_inventory_matches_a_hand_written_one(tmp_path: Path) -> None:
     }
 
 
-def test_etcd_pin_is_set_only_for_members_in_several_zones(tmp_path: Path) -> None:
+def test_k8n_etcd_pin_variable_is_set_only_if_etcd_members_span_several_zones(
+    tmp_path: Path,
+) -> None:
     inventory = parse(source(tmp_path, "nodes: 10.1.1.1 10.2.1.1 10.3.1.1"))
     assert inventory.groups["all"].vars == {"k8n_etcd_pin": "etcd: [10.1.1.1, 10.2.1.1, 10.3.1.1]"}
     assert parse(source(tmp_path, "nodes: 10.1.1.1-3")).groups["all"].vars == {}
@@ -167,7 +171,7 @@ def test_group_vars_host_vars_and_bastion_are_applied(tmp_path: Path, ansible: A
     assert '"doubled": 42' in shown.stdout.replace('"42"', "42"), shown.stdout
 
 
-def test_nodes_file_is_relative_to_the_source(tmp_path: Path) -> None:
+def test_nodes_file_path_is_resolved_relative_to_the_inventory_file(tmp_path: Path) -> None:
     (tmp_path / "nodes.txt").write_text("10.1.1.1 # one\n10.1.1.2\n", encoding="utf-8")
     assert list(parse(source(tmp_path, "nodes_file: nodes.txt")).hosts) == [
         "node-10-1-1-1",
@@ -175,7 +179,7 @@ def test_nodes_file_is_relative_to_the_source(tmp_path: Path) -> None:
     ]
 
 
-def test_nodes_default_to_the_environment_variable(
+def test_k8n_nodes_environment_variable_is_used_if_the_nodes_option_is_absent(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("K8N_NODES", "10.9.1.1, 10.9.1.2")
@@ -193,11 +197,13 @@ def test_nodes_default_to_the_environment_variable(
         ("k8n.json", False),
     ],
 )
-def test_verify_file_accepts_only_k8n_yml_names(tmp_path: Path, name: str, wanted: bool) -> None:
+def test_plugin_accepts_only_file_names_ending_in_k8n_yml_or_k8n_yaml(
+    tmp_path: Path, name: str, wanted: bool
+) -> None:
     assert plugin().verify_file(str(source(tmp_path, "nodes: 10.1.1.1", name))) is wanted
 
 
-def test_verify_file_rejects_a_missing_file(tmp_path: Path) -> None:
+def test_plugin_does_not_accept_a_missing_inventory_file(tmp_path: Path) -> None:
     assert plugin().verify_file(str(tmp_path / "k8n.yml")) is False
 
 
@@ -219,7 +225,9 @@ def test_source_with_an_unsupported_file_name_causes_a_warning(
 
 
 @pytest.mark.parametrize("example", list(yaml.safe_load_all(EXAMPLES)))
-def test_the_examples_work(tmp_path: Path, example: dict[str, object]) -> None:
+def test_every_documented_example_yields_an_inventory_with_nodes(
+    tmp_path: Path, example: dict[str, object]
+) -> None:
     (tmp_path / "nodes.txt").write_text("10.10.1.2-4 10.10.2.2-4 10.10.3.2-4", encoding="utf-8")
     path = tmp_path / "test.k8n.yml"
     path.write_text(yaml.safe_dump(example), encoding="utf-8")
@@ -252,7 +260,7 @@ workers: [10.1.1.1]
     assert [group.name for group in inventory.groups["racks"].child_groups] == ["rack_1", "rack_2"]
 
 
-def test_constructed_features_see_variables_from_other_sources(tmp_path: Path) -> None:
+def test_compose_and_groups_can_use_variables_from_other_inventory_sources(tmp_path: Path) -> None:
     inventory = InventoryData()
     inventory.add_group("old")
     inventory.add_host("node-10-1-1-1", "old")
@@ -278,7 +286,7 @@ def test_failing_expression_in_strict_mode_leaves_the_inventory_empty(tmp_path: 
     )
 
 
-def test_an_expression_that_fails_is_skipped(tmp_path: Path) -> None:
+def test_failing_compose_expression_is_skipped_without_strict_mode(tmp_path: Path) -> None:
     inventory = parse(source(tmp_path, "nodes: 10.1.1.1\ncompose: {x: nothing_such, y: ip}"))
     variables = inventory.hosts["node-10-1-1-1"].vars
     assert "x" not in variables
@@ -477,7 +485,7 @@ def test_waiver_on_the_command_line_allows_an_even_etcd_count(
         ("etcd: 3\ncontrol_plane: 3", False),
     ],
 )
-def test_allow_even_etcd_sets_a_variable_only_if_a_count_is_even(
+def test_k8n_allow_even_etcd_is_set_only_if_the_etcd_or_control_plane_count_is_even(
     tmp_path: Path, counts: str, said: bool
 ) -> None:
     path = source(tmp_path, f"nodes: 10.1.1.1-4\n{counts}\nallow_even_etcd: true\n")

@@ -111,7 +111,7 @@ def test_certificates_of_a_host_are_listed_by_expiry(pem, tmp_path):
     assert data not in str(found)
 
 
-def test_no_patterns_give_an_empty_result():
+def test_certificate_list_is_empty_if_no_file_patterns_are_given():
     assert certificates.collect([]) == {"count": 0, "first": [], "unreadable": []}
 
 

@@ -19,7 +19,9 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster import (
 from ansible_collections.k8n.cluster.plugins.module_utils._commands import CommandTimeoutError
 
 
-def test_failed_readiness_checks_and_components_are_named(programs, tmp_path):
+def test_failed_readyz_checks_and_unhealthy_control_plane_components_are_reported(
+    programs, tmp_path
+):
     programs(
         kubectl='echo "Error from server: [+]ping ok [-]etcd failed: reason withheld" >&2; exit 1'
     )
@@ -63,7 +65,9 @@ def test_unit_starts_at_boot_if_enabled_or_wanted_by_an_enabled_unit(
 @pytest.mark.parametrize(
     ("pinned", "expected"), [("r/pause:3.9", "r/pause:3.9"), ("r/etcd:9", "r/pause:3.10")]
 )
-def test_the_pause_image_is_the_pinned_one_or_the_newest(programs, pinned, expected):
+def test_pause_image_is_the_one_pinned_in_the_runtime_or_else_the_newest(
+    programs, pinned, expected
+):
     names = ("r/pause:3.9", "r/pause:3.10", "r/etcd:9", "pause/web:9")
     listed = {"images": [{"repoTags": [name], "pinned": name == pinned} for name in names]}
     directory = programs(crictl=f"echo '{json.dumps(listed)}'")
@@ -71,7 +75,7 @@ def test_the_pause_image_is_the_pinned_one_or_the_newest(programs, pinned, expec
     assert images.pause_image(f"{directory}/crictl", 60) == expected
 
 
-def test_api_server_age_is_read_from_its_process(tmp_path):
+def test_api_server_uptime_is_computed_from_its_process_start_time(tmp_path):
     (tmp_path / "uptime").write_text("1000.0 0.0")
     assert components.api_server_seconds(tmp_path) is None
 
@@ -82,6 +86,6 @@ def test_api_server_age_is_read_from_its_process(tmp_path):
     assert components.api_server_seconds(tmp_path) == 35
 
 
-def test_a_command_that_hangs_is_a_timeout_and_not_empty_output():
+def test_hanging_command_raises_a_timeout_instead_of_returning_empty_output():
     with pytest.raises(CommandTimeoutError, match="'sleep 600' did not finish"):
         ask.read(["sleep", "600"], 0.02)

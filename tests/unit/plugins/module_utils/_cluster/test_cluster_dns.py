@@ -129,7 +129,7 @@ def test_closed_port_is_reported_as_refused(server):
     assert dns.ask("127.0.0.1", "x.cluster.local", 1.0, port) == "Connection refused"
 
 
-def test_host_without_a_kubelet_has_no_result(tmp_path):
+def test_dns_probe_returns_none_on_a_host_without_a_kubelet_config(tmp_path):
     assert dns.collect(str(tmp_path / "kubelet-config.yaml"), 1.0) is None
 
 

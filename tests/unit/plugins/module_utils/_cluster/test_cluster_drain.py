@@ -35,7 +35,7 @@ def budget(name, app, allowed, namespace="default"):
     )
 
 
-def test_forecast_classifies_evicted_pods_and_blocking_budgets():
+def test_drain_forecast_lists_pods_at_risk_and_blocking_disruption_budgets():
     pods = [
         pod(
             "web-a",
@@ -78,7 +78,7 @@ def test_forecast_classifies_evicted_pods_and_blocking_budgets():
     [([["n1"]], True), ([["n2"]], False), ([["n1", "n2"]], False), ([["n1"], ["n2"]], False)],
     ids=["here", "elsewhere", "either", "copied"],
 )
-def test_csi_volume_with_affinity_to_only_this_node_binds_the_pod(hosts, bound):
+def test_pod_is_reported_as_unmovable_if_its_csi_volume_allows_only_the_drained_node(hosts, bound):
     """Kubernetes schedules a pod only on nodes that match the node affinity of its volumes."""
     terms = [
         {"matchExpressions": [{"key": "topology.topolvm.io/node", "operator": "In", "values": names}]}
@@ -117,12 +117,14 @@ def exhausted(name="b", healthy=0, **spec):
         ({}, {"selector": {}, "unhealthyPodEvictionPolicy": "AlwaysAllow"}, True),
     ],
 )
-def test_forecast_follows_the_rules_of_the_eviction_api(state, spec, blocks):
+def test_disruption_budget_is_reported_as_blocking_only_if_the_eviction_api_would_refuse(
+    state, spec, blocks
+):
     found = drain.forecast([drain.keep_pod(raw_pod(**state))], [exhausted(**spec)], "n1")
     assert found["forbidden"] == (["ns/b"] if blocks else [])
 
 
-def test_a_pod_under_two_budgets_is_named_even_if_both_allow_eviction():
+def test_pod_with_two_disruption_budgets_is_reported_even_if_both_allow_eviction():
     found = drain.forecast([pod("web-a", "n1")], [budget(name, "web", 1) for name in "xy"], "n1")
     assert found["overlapping"] == [{"pod": "default/web-a", "budgets": ["default/x", "default/y"]}]
 
@@ -132,7 +134,7 @@ def test_list_of_blocking_budgets_is_not_truncated():
     assert len(drain.forecast([drain.keep_pod(raw_pod())], budgets, "n1")["forbidden"]) == 30
 
 
-def test_the_api_server_evaluates_the_pod_selector(monkeypatch):
+def test_drain_pod_selector_is_sent_to_the_api_server_as_a_label_selector(monkeypatch):
     # Mock of the API server.
     lists = {
         "/api/v1/pods": [raw_pod("a"), raw_pod("b")],

@@ -20,7 +20,7 @@ def kubeconfig(server):
 
 @pytest.fixture
 def host(programs, tmp_path):
-    """Return a factory for a host that joined through `joined`, and whose kubeadm config names `written`."""
+    """Return a factory for a host. `joined` is the endpoint in its kubeconfigs, `written` the one for kubeadm."""
 
     def make(joined, written):
         data = {
@@ -44,7 +44,9 @@ def host(programs, tmp_path):
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
-def test_only_references_to_the_old_first_host_change(host, tmp_path, check_mode):
+def test_endpoint_move_rewrites_only_kubeconfigs_and_configmaps_that_name_the_old_host(
+    host, tmp_path, check_mode
+):
     assert endpoint.move(host(FIRST, OWN), True, 5, check_mode) == [
         f"{tmp_path}/kubelet.conf",
         f"{tmp_path}/admin.conf",
@@ -57,11 +59,11 @@ def test_only_references_to_the_old_first_host_change(host, tmp_path, check_mode
     assert ran.count(OWN) == (0 if check_mode else 2)
 
 
-def test_a_second_run_changes_nothing(host):
+def test_moving_the_api_endpoint_a_second_time_changes_nothing(host):
     places = host(FIRST, OWN)
     assert endpoint.move(places, False, 5, False)
     assert endpoint.move(places, False, 5, False) == []
 
 
-def test_load_balancer_endpoint_is_kept(host):
+def test_api_endpoint_that_is_a_load_balancer_is_not_rewritten(host):
     assert endpoint.move(host("lb.example:8383", "lb.example:8383"), True, 5, False) == []

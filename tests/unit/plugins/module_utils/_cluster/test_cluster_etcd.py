@@ -180,7 +180,7 @@ def test_member_without_a_leader_reports_leader_0(places):
 
 
 @pytest.mark.parametrize("answer", ["", "null", "[]", "{", "panic: no\n"])
-def test_missing_response_is_reported_with_the_etcdctl_error(places, answer):
+def test_empty_or_non_json_etcdctl_output_is_reported_with_the_etcdctl_error(places, answer):
     found = etcd.collect(places(answer, answer, answer), 10.0)
 
     assert found["configured"] is True
@@ -191,7 +191,7 @@ def test_missing_response_is_reported_with_the_etcdctl_error(places, answer):
 @pytest.mark.parametrize(
     "answer", ['[{"Status": {}}]', '{"members": 1}', "[1]", '"text"', '{"members": [{"ID": "x"}]}']
 )
-def test_malformed_response_is_reported(places, answer):
+def test_etcdctl_json_of_an_unexpected_format_is_reported_as_an_error(places, answer):
     found = etcd.collect(places(answer, answer, answer), 10.0)
 
     assert found["status"] is found["members"] is found["health"] is None
@@ -251,7 +251,7 @@ def test_hanging_etcdctl_is_killed(places, tmp_path):
     }
 
 
-def test_database_without_kubernetes_keys_is_empty(tmp_path):
+def test_etcd_database_without_kubernetes_keys_is_reported_as_empty(tmp_path):
     path = tmp_path / "db"
     assert etcd.is_empty(path)
     for content, empty in ((b"", True), (b"\0members\0", True), (b"\0/registry/pods/a", False)):

@@ -161,7 +161,7 @@ def places(tmp_path):
     return make
 
 
-def test_all_requests_use_get_raw_and_leave_no_cache(places, tmp_path):
+def test_cluster_state_is_read_with_kubectl_get_raw_and_no_cache_directory(places, tmp_path):
     found = kubernetes.collect(
         places(json.dumps(VERSION), json.dumps(NODES), json.dumps(PODS)), 10.0
     )
@@ -265,7 +265,7 @@ def test_lists_are_fetched_in_pages(places, tmp_path):
     assert [node["name"] for node in kubernetes.collect(there, 10.0)["nodes"]] == ["n1", "n2"]
 
 
-def test_endless_list_times_out(monkeypatch):
+def test_paginated_list_that_never_ends_times_out(monkeypatch):
     clock = [0.0]
     monkeypatch.setattr(time, "monotonic", lambda: clock[0])
 
@@ -299,7 +299,7 @@ def test_unresponsive_api_server_is_queried_only_once(places, tmp_path, monkeypa
 @pytest.mark.parametrize(
     "answer", ['{"items": [1]}', "[1]", '{"items": [{"metadata": {}}]}', '"x"']
 )
-def test_malformed_response_is_reported(places, answer):
+def test_api_response_of_an_unexpected_format_is_reported_as_an_error(places, answer):
     version = json.dumps(VERSION)
     found = kubernetes.collect(places(version, answer, answer, networkpolicies=answer), 10.0)
 
@@ -404,7 +404,9 @@ def test_container_that_is_ready_only_between_crashes_is_reported(changes, now, 
 
 
 @pytest.mark.parametrize(("sandbox", "loops"), [("58:55", False), ("50:00", True), ("59:50", True)])
-def test_crash_loop_is_ignored_after_a_reboot_but_not_a_sandbox_replacement(sandbox, loops):
+def test_container_restarts_caused_by_a_node_reboot_are_not_reported_as_a_crash_loop(
+    sandbox, loops
+):
     started = {
         "type": "PodReadyToStartContainers",
         "lastTransitionTime": f"2026-11-30T00:{sandbox}Z",
@@ -438,7 +440,9 @@ def waiting_for(reason):
         (pod("a", "Pending", startTime="soon"), False),
     ],
 )  # fmt: skip
-def test_pod_without_an_error_counts_as_starting_for_a_minute(made, is_starting):
+def test_unready_pod_without_an_error_is_marked_as_starting_during_its_first_minute(
+    made, is_starting
+):
     marks = [
         pods_of({"items": [keep_pod(made)]}, now)["not_well"][0].get("starting", False)
         for now in (SOON, SOON + 60)
@@ -446,7 +450,7 @@ def test_pod_without_an_error_counts_as_starting_for_a_minute(made, is_starting)
     assert marks == [is_starting, False]
 
 
-def test_dns_pods_are_counted_without_terminating_ones():
+def test_dns_pod_count_excludes_terminating_pods():
     def dns(name, ready):
         made = pod(name, containers=[READY], conditions=[{"type": "Ready", "status": ready}])
         made["metadata"]["labels"] = {"k8s-app": "kube-dns"}
@@ -505,7 +509,7 @@ def test_cordon_and_pod_cidrs_are_read_from_the_node():
     assert found["pod_ranges"] == ["10.233.64.0/24", "fd00::/64"]
 
 
-def test_flannel_annotation_marks_a_node_as_registered():
+def test_node_with_the_flannel_annotation_is_reported_as_registered_in_flannel():
     known, new = node("n1", "10.0.0.1"), node("n2", "10.0.0.2")
     known["metadata"]["annotations"] = {"flannel.alpha.coreos.com/kube-subnet-manager": "true"}
     new["metadata"]["annotations"] = {"node.alpha.kubernetes.io/ttl": "0"}
@@ -529,7 +533,9 @@ def test_list_of_unhealthy_pods_is_not_truncated():
         ([], [], False),
     ],
 )
-def test_cluster_is_settled_only_if_everything_is_healthy(nodes, pods, settled):
+def test_wait_for_the_cluster_ends_only_if_nodes_pods_daemonsets_and_webhooks_are_healthy(
+    nodes, pods, settled
+):
     found = {
         "nodes": nodes_of({"items": nodes}), "pods": pods_of({"items": pods}, NOW), "daemonsets": [],
         "webhooks": {"count": 2, "found": [], "more": 0},

@@ -52,7 +52,7 @@ def etcdctl(folder, *ids, ill=()):
 esac"""
 
 
-def test_member_is_removed_if_all_others_are_healthy(programs, tmp_path):
+def test_etcd_member_is_removed_if_all_other_members_are_healthy(programs, tmp_path):
     folder = programs(etcdctl=etcdctl(tmp_path, 11, 12, 13, ill=(13,)))
     assert members.find("d", folder)
     assert members.remove("d", folder, 5)
@@ -82,7 +82,7 @@ def test_no_member_is_removed_if_etcd_does_not_respond(programs):
         members.remove("d", folder, 5)
 
 
-def test_host_without_etcd_is_an_error(monkeypatch, tmp_path):
+def test_etcd_member_lookup_fails_on_a_host_without_etcd(monkeypatch, tmp_path):
     monkeypatch.setattr(etcd, "login", lambda _env, _certificates: None)
     with pytest.raises(
         members.MembersError, match=r"Kubespray has not installed etcd on this host"
@@ -111,7 +111,7 @@ def host(programs, tmp_path):
     return make
 
 
-def test_a_quoted_flag_keeps_its_quotes(host):
+def test_updating_a_quoted_etcd_servers_flag_preserves_the_quotes(host):
     places, manifest = host()
     manifest.write_text('- "--etcd-servers=https://10.0.1.11:2379"\n')
     assert members.update_etcd_servers(places, True, 5)
@@ -119,7 +119,7 @@ def test_a_quoted_flag_keeps_its_quotes(host):
     assert not members.update_etcd_servers(places, True, 5)
 
 
-def test_only_the_etcd_servers_flag_of_the_manifest_changes(host, tmp_path):
+def test_etcd_endpoint_update_changes_only_the_etcd_servers_flag_of_the_api_server(host, tmp_path):
     places, manifest = host()
     assert members.update_etcd_servers(places, True, 5)
     old = "https://10.0.1.11:2379,https://10.0.1.12:2379"
@@ -149,13 +149,15 @@ def test_only_the_etcd_servers_flag_of_the_manifest_changes(host, tmp_path):
         ({"kubeadm": "echo 'no config' >&2; exit 3"}, "kubeadm init phase .* exited with status 3: no config"),
     ],
 )  # fmt: skip
-def test_failed_restart_or_config_upload_is_reported(host, texts, why):
+def test_failed_api_server_restart_or_kubeadm_config_upload_raises_an_error(host, texts, why):
     places, _manifest = host(**texts)
     with pytest.raises(members.MembersError, match=why):
         members.update_etcd_servers(places, True, 0)
 
 
-def test_manifest_is_unchanged_if_the_config_lists_no_etcd_endpoints(host, tmp_path):
+def test_api_server_manifest_is_unchanged_if_the_kubeadm_config_lists_no_etcd_endpoints(
+    host, tmp_path
+):
     places, manifest = host()
     config = tmp_path / "config" / "kubeadm-config.yaml"
     config.write_text("etcd:\n  local: {}\n")

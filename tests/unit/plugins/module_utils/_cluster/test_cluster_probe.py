@@ -36,7 +36,7 @@ def wanted(tmp_path):
     return make
 
 
-def test_only_the_parts_for_the_hosts_roles_are_collected(wanted):
+def test_probe_skips_etcd_api_server_and_kubelet_on_a_host_without_those_roles(wanted):
     found = probe.collect(wanted())
 
     assert tuple(found) == probe.PARTS
@@ -46,7 +46,7 @@ def test_only_the_parts_for_the_hosts_roles_are_collected(wanted):
     assert found["certificates"]["unreadable"] == []
 
 
-def test_empty_host_with_all_roles_is_not_waited_for(wanted, monkeypatch):
+def test_probe_does_not_wait_on_a_host_where_kubernetes_is_not_installed(wanted, monkeypatch):
     monkeypatch.setattr(etcd, "collect", lambda _places, _timeout: {"configured": False})
     monkeypatch.setattr(kubelet, "collect", lambda _places, _name, _timeout: {"login": None})
     monkeypatch.setattr(time, "sleep", lambda _seconds: pytest.fail("it waits"))
@@ -58,7 +58,7 @@ def test_empty_host_with_all_roles_is_not_waited_for(wanted, monkeypatch):
     assert found["dns"] is None
 
 
-def test_a_kubelet_that_does_not_reach_its_api_server_yet_is_waited_for(wanted, monkeypatch):
+def test_probe_retries_until_the_kubelet_reaches_its_api_server(wanted, monkeypatch):
     statuses = iter([None, None, 200])
     monkeypatch.setattr(
         kubelet, "collect", lambda _places, _name, _timeout: {"login": {"status": next(statuses)}}
@@ -68,7 +68,7 @@ def test_a_kubelet_that_does_not_reach_its_api_server_yet_is_waited_for(wanted, 
     assert probe.collect(wanted(node=True, wait=60.0))["kubelet"] == {"login": {"status": 200}}
 
 
-def test_only_the_hosts_own_etcd_certificates_are_read(wanted, tmp_path):
+def test_probe_ignores_the_etcd_certificates_of_other_hosts(wanted, tmp_path):
     folder = tmp_path / "etcd_cert_dir"
     folder.mkdir()
     for name in (
@@ -89,7 +89,7 @@ def test_only_the_hosts_own_etcd_certificates_are_read(wanted, tmp_path):
     ]
 
 
-def test_settle_polls_until_the_condition_holds(monkeypatch):
+def test_polling_repeats_every_three_seconds_until_the_condition_holds(monkeypatch):
     slept: list[float] = []
     monkeypatch.setattr(time, "sleep", slept.append)
     answers = iter([1, 2, 3, 4])
@@ -98,7 +98,7 @@ def test_settle_polls_until_the_condition_holds(monkeypatch):
     assert slept == [3.0, 3.0]
 
 
-def test_settle_returns_the_last_result_on_timeout(monkeypatch):
+def test_polling_returns_the_last_result_on_timeout(monkeypatch):
     clock = [0.0]
     monkeypatch.setattr(time, "monotonic", lambda: clock[0])
     monkeypatch.setattr(time, "sleep", lambda seconds: clock.__setitem__(0, clock[0] + seconds))

@@ -64,7 +64,7 @@ def refusal(made, source, folder):
     return str(caught.value)
 
 
-def test_old_data_is_kept_next_to_the_restored_data(member, tmp_path, monkeypatch):
+def test_etcd_restore_moves_the_old_data_to_a_backup_directory(member, tmp_path, monkeypatch):
     monkeypatch.setattr(recovery.time, "time", lambda: 1_800_000_000)
     no_alarms = """case "$*" in *"alarm list") echo '{"header": {}}';; *) false;; esac"""
     member(etcdctl=no_alarms).restore(archive(tmp_path, "ours"))
@@ -72,7 +72,7 @@ def test_old_data_is_kept_next_to_the_restored_data(member, tmp_path, monkeypatc
     assert "--bump-revision=17999999999993 --mark-compacted" in (tmp_path / "ran").read_text()
 
 
-def test_the_snapshot_of_an_earlier_cluster_is_refused(member, tmp_path):
+def test_restore_refuses_a_snapshot_with_the_ca_of_another_cluster(member, tmp_path):
     assert refusal(member(), archive(tmp_path, "theirs"), tmp_path) == (
         f"the snapshot belongs to another cluster: its CA differs from {tmp_path}/ca.pem"
     )
@@ -93,7 +93,9 @@ def test_truncated_snapshot_is_refused(member, tmp_path):
         (None, 2**60, "MiB free, but the restore needs"),
     ],
 )
-def test_the_check_refuses_without_running_a_command(member, tmp_path, fingerprints, size, reason):
+def test_restore_precheck_rejects_a_wrong_ca_or_low_disk_space_without_running_a_command(
+    member, tmp_path, fingerprints, size, reason
+):
     with pytest.raises(recovery.RecoveryError, match=reason):
         member().check(fingerprints, size)
     assert not (tmp_path / "ran").exists()
@@ -108,18 +110,22 @@ def test_restore_is_refused_while_an_old_member_is_running(member, tmp_path):
     )
 
 
-def test_full_disk_leaves_the_data_in_place(member, tmp_path):
+def test_restore_that_fails_on_a_full_disk_leaves_the_etcd_data_unchanged(member, tmp_path):
     made = member(etcdutl=f"{STATUS}echo no space left >&2; false")
     assert refusal(made, None, tmp_path) == "etcdutl exited with status 1: no space left"
 
 
-def test_member_keeps_its_data_if_the_others_do_not_respond(member, tmp_path):
+def test_member_does_not_leave_etcd_or_lose_data_if_the_other_members_do_not_respond(
+    member, tmp_path
+):
     with pytest.raises(recovery.RecoveryError, match="the other etcd members do not respond: "):
         member(timeout=0).leave()
     assert databases(tmp_path) == {"member": OLD}
 
 
-def test_a_leader_election_does_not_stop_the_recovery(member, tmp_path):
+def test_recovery_retries_etcdctl_after_a_transient_failure_such_as_a_leader_election(
+    member, tmp_path
+):
     listed = '{"members": [{"ID": 2, "name": "etcd2", "peerURLs": ["https://b:2380"]}]}'
     asked = tmp_path / "asked"
     assert member(etcdctl=f"[ -e {asked} ] || {{ : >{asked}; exit 1; }}; echo '{listed}'").leave()

@@ -119,7 +119,7 @@ def test_custom_kubeconfig_of_root_is_not_replaced(host, tmp_path):
     assert (tmp_path / "login").read_text() == "several clusters"
 
 
-def test_nothing_restarts_with_an_external_ca(host, tmp_path):
+def test_renewal_fails_without_restarting_anything_if_the_ca_is_external(host, tmp_path):
     places = host(kubeadm=EXTERNAL)
     with pytest.raises(renewal.RenewalError) as caught:
         renewal.renew(places, 30, 5)
@@ -147,7 +147,7 @@ def test_failed_renewal_or_restart_is_reported(host, given, why):
         renewal.renew(places, 30, 0)
 
 
-def test_expired_kubeadm_etcd_is_renewed_without_waiting_for_the_api_server(
+def test_renewal_does_not_wait_for_the_api_server_if_kubeadm_etcd_certificates_have_expired(
     host, tmp_path, pems, monkeypatch
 ):
     """etcd needs the other members for quorum, and the playbook renews them only if this host succeeds."""
@@ -172,14 +172,16 @@ def test_nothing_is_renewed_if_the_components_cannot_be_restarted(host, tmp_path
     assert [line.split()[0] for line in ran(tmp_path)] == ["systemctl", "crictl"]
 
 
-def test_a_worker_has_no_api_server_to_wait_for(host, tmp_path):
+def test_renewal_on_a_worker_does_not_wait_for_an_api_server(host, tmp_path):
     places = host(kubectl="exit 1")
     (tmp_path / "config" / "manifests" / "kube-apiserver.yaml").unlink()
     assert renewal.renew(places, 5, 0) == []
     assert not (tmp_path / "ran").exists()
 
 
-def test_renewed_certificates_take_effect_even_if_others_fail(host, tmp_path, pems):
+def test_control_plane_pods_restart_even_if_only_some_certificates_were_renewed(
+    host, tmp_path, pems
+):
     """The next run would see only the remaining certificates as expiring, and fail on them again."""
     places = host(kubeadm=f"cp {{new}} {{config}}/admin.conf; {EXTERNAL}")
     with pytest.raises(
@@ -191,7 +193,9 @@ def test_renewed_certificates_take_effect_even_if_others_fail(host, tmp_path, pe
     assert (tmp_path / "login").read_text() == pems[100].read_text()
 
 
-def test_roots_copy_of_an_older_admin_conf_is_replaced(host, tmp_path, pems):
+def test_renewal_replaces_roots_kubeconfig_if_it_is_an_outdated_copy_of_admin_conf(
+    host, tmp_path, pems
+):
     """Such a copy can remain if kubeadm failed halfway through an earlier renewal."""
     places = host()
     for path, data in (("login", "b2xk"), ("config/admin.conf", "bmV3")):
@@ -215,7 +219,7 @@ if [ $1 = rmp ]; then mkdir {ssl}/tried 2>/dev/null && echo deadline >&2 && exit
 if [ -d {ssl}/tried ]; then echo b new; else echo a b; fi"""
 
 
-def test_a_pod_that_did_not_stop_is_stopped_again(host, tmp_path):
+def test_stopping_a_control_plane_pod_is_retried_if_crictl_fails(host, tmp_path):
     """A later run would not restart the pod, because no certificate expires soon by then."""
     renewal.renew(host(crictl=SLOW), 30, 5)
     assert [line for line in ran(tmp_path) if "rmp" in line] == [
@@ -223,7 +227,9 @@ def test_a_pod_that_did_not_stop_is_stopped_again(host, tmp_path):
     ]  # fmt: skip
 
 
-def test_pods_that_keep_old_certificates_are_reported_with_a_fix(host, tmp_path):
+def test_pods_that_cannot_be_restarted_after_renewal_are_reported_with_a_crictl_command(
+    host, tmp_path
+):
     places = host(crictl="if [ $1 = rmp ]; then echo deadline >&2; exit 1; fi; echo a b")
     with pytest.raises(renewal.RenewalError) as caught:
         renewal.renew(places, 30, 0)
@@ -235,7 +241,7 @@ def test_pods_that_keep_old_certificates_are_reported_with_a_fix(host, tmp_path)
     )
 
 
-def test_kubelet_with_a_rotated_serving_certificate_needs_no_self_signed_one(host, tmp_path):
+def test_renewal_does_not_wait_for_a_new_kubelet_crt_if_serving_certificates_rotate(host, tmp_path):
     """If kubelet_rotate_server_certificates was enabled later, the old kubelet.crt still exists."""
     places = host(systemctl="true")
     (tmp_path / "pki" / "kubelet-server-current.pem").touch()

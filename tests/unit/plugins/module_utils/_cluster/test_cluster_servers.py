@@ -219,7 +219,7 @@ def kubeconfig(tmp_path, server, certificate, **user):
         (401, "Unauthorized", False),
     ],
 )
-def test_kubelet_authenticates_with_its_own_kubeconfig(
+def test_kubelet_credentials_are_reported_as_invalid_only_if_unauthorized_or_anonymous(
     tmp_path, secure, certificate, status, text, known
 ):
     secure.status, secure.text = status, text
@@ -237,7 +237,9 @@ def test_kubelet_authenticates_with_its_own_kubeconfig(
     assert secure.asked == [("/api/v1/nodes/n1", None)]
 
 
-def test_embedded_keys_and_tokens_are_used_but_not_returned(tmp_path, secure, certificate):
+def test_kubeconfig_keys_and_tokens_are_used_for_the_request_but_omitted_from_the_result(
+    tmp_path, secure, certificate
+):
     data = {
         f"client-{part}-data": base64.b64encode(Path(path).read_bytes()).decode()
         for part, path in zip(("certificate", "key"), certificate)
@@ -281,7 +283,7 @@ def test_unusable_kubeconfig_is_reported(tmp_path, secure, certificate, user, se
         assert found["error"] == error
 
 
-def test_missing_kubeconfig_has_no_result(tmp_path):
+def test_kubelet_credentials_probe_returns_none_without_a_kubeconfig(tmp_path):
     assert kubelet.login(str(tmp_path / "none"), "n1", 1.0) is None
 
 
@@ -365,7 +367,9 @@ def test_kubelet_state_health_and_bridges_are_collected(tmp_path, monkeypatch, p
     assert kubelet.collect(places, "n1", 5.0)["health"] == "Connection refused"
 
 
-def test_masked_and_missing_services_are_distinguished(tmp_path, monkeypatch):
+def test_masked_systemd_unit_is_reported_as_masked_and_a_missing_unit_as_none(
+    tmp_path, monkeypatch
+):
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
     program(tmp_path, "systemctl", "echo LoadState=masked; echo ActiveState=inactive")
     assert service.state("kubelet.service", 5.0) == "masked"
@@ -388,7 +392,7 @@ server = "https://example.org"
 """
 
 
-def test_pull_servers_are_read_from_hosts_toml():
+def test_registry_mirrors_with_pull_capability_are_read_from_containerd_hosts_toml():
     assert registries.read(HOSTS_TOML.format(mirror="http://10.0.0.9:5000")) == [
         ("http://10.0.0.9:5000/v2/", False),
         ("https://example.org/v2/", True),
@@ -443,7 +447,7 @@ def test_only_registries_that_are_configured_and_used_are_probed(tmp_path, plain
     assert registries.collect(str(tmp_path / "none"), crictl, 5.0) is None
 
 
-def test_slow_server_gets_more_time_than_the_get_url_timeout(plain, monkeypatch):
+def test_registry_and_repository_probes_wait_longer_than_the_get_url_timeout(plain, monkeypatch):
     monkeypatch.setattr(registries, "_SECONDS", 0.2)
     monkeypatch.setattr(web, "GET_URL_SECONDS", 0.2)
     monkeypatch.setattr(web, "response_deadlines", [0.0])

@@ -102,7 +102,7 @@ HTTPS_PROXY=http://me:abc@proxy:3128
         ("net.ipv4.ip_forward=1\n", {"net.ipv4.ip_forward": "1"}),
     ],
 )
-def test_settings_are_parsed_with_secrets_masked(content, found):
+def test_config_files_are_parsed_into_key_value_pairs_with_secrets_masked(content, found):
     assert settings.settings(content) == found
 
 
@@ -112,13 +112,13 @@ def test_value_with_a_secret_like_name_is_masked(name):
     assert settings.settings(f'ARGS="--v=2 {name}=abc"') == {"ARGS": "(not shown)"}
 
 
-def test_shortened_long_values_still_differ_if_only_their_ends_do():
+def test_long_values_that_differ_only_at_the_end_still_differ_after_truncation():
     one, other = (settings.settings(f"a={'x' * 5000}{end}")["a"] for end in "12")
 
     assert one != other and len(one) < 400
 
 
-def test_failing_binary_has_an_empty_version(tmp_path):
+def test_version_is_empty_for_a_binary_that_exits_non_zero(tmp_path):
     for name, code in (("kubelet", 0), ("runc", 1)):
         program = tmp_path / name
         program.write_text(f"#!/bin/sh\necho {name} 1\nexit {code}\n")

@@ -59,7 +59,7 @@ def host(tmp_path):
     return make
 
 
-def test_the_certificates_come_from_the_directory_that_etcd_uses(host):
+def test_snapshot_archive_includes_the_certificates_from_the_directory_in_etcd_env(host):
     folder, programs = host()
     found = save(folder, programs)
     (path,) = folder.iterdir()
@@ -68,13 +68,13 @@ def test_the_certificates_come_from_the_directory_that_etcd_uses(host):
     assert (content.key_files("etcd"), content.database_bytes) == ({"ca.pem": b"x"}, len("saved\n"))
 
 
-def test_a_snapshot_that_a_restore_would_reject_fails(host, tmp_path):
+def test_saving_a_snapshot_fails_if_the_archive_has_no_ca_certificate(host, tmp_path):
     (tmp_path / "ssl/ca.pem").unlink()
     with pytest.raises(snapshot.SnapshotError, match="the new archive has no CA certificate"):
         save(*host())
 
 
-def test_an_etcd_that_still_reads_its_database_is_waited_for(host, tmp_path):
+def test_snapshot_verification_retries_until_the_restored_etcd_responds(host, tmp_path):
     folder, programs = host()
     tool, asked = programs / "etcdctl", tmp_path / "asked"
     late = f"--endpoints=unix*) [ -e {asked} ] || {{ touch {asked}; exit 1; }};"
@@ -94,7 +94,7 @@ def test_an_etcd_that_still_reads_its_database_is_waited_for(host, tmp_path):
         ),
     ],
 )
-def test_failed_or_incomplete_snapshot_is_not_kept(host, given, why):
+def test_failed_or_incomplete_snapshot_leaves_no_archive(host, given, why):
     folder, programs = host(**given)
     with pytest.raises(snapshot.SnapshotError) as caught:
         save(folder, programs)
@@ -116,6 +116,6 @@ def test_snapshot_is_refused_without_enough_disk_space(host, tmp_path, monkeypat
     assert not list(folder.iterdir())
 
 
-def test_host_without_etcd_is_an_error(tmp_path):
+def test_saving_a_snapshot_fails_on_a_host_without_etcd(tmp_path):
     with pytest.raises(snapshot.SnapshotError, match="this host is not an etcd member"):
         save(tmp_path, tmp_path / "bin")

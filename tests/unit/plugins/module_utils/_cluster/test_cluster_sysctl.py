@@ -25,7 +25,7 @@ kernel.core_pattern =
 """
 
 
-def test_last_line_of_a_key_wins():
+def test_last_value_is_used_if_a_sysctl_key_is_set_twice():
     assert sysctl.settings(TEXT) == {
         "net/ipv4/ip_forward": "1",
         "kernel/panic": "10",
@@ -60,7 +60,7 @@ def test_values_that_differ_from_the_running_kernel_are_reported(tmp_path):
     }
 
 
-def test_reordered_and_write_only_values_are_not_reported(tmp_path):
+def test_reordered_port_lists_and_write_only_keys_are_not_reported_as_drift(tmp_path):
     """Kubespray's additional_sysctl can set such keys."""
     file = tmp_path / "99-sysctl.conf"
     file.write_text("net.ports=30000-32767,10250\nnet.flush=1\n", encoding="utf-8")
@@ -75,12 +75,12 @@ def test_reordered_and_write_only_values_are_not_reported(tmp_path):
     assert found["differ"] == []
 
 
-def test_missing_file_has_no_result(tmp_path):
+def test_sysctl_probe_returns_none_if_the_config_file_is_missing(tmp_path):
     assert sysctl.collect(str(tmp_path / "none")) is None
     assert sysctl.collect(str(tmp_path)) is None
 
 
-def test_garbage_file_is_listed_in_full_with_shortened_values(tmp_path):
+def test_all_keys_of_a_corrupt_sysctl_file_are_reported_with_truncated_values(tmp_path):
     file = tmp_path / "99-sysctl.conf"
     file.write_bytes(
         b"\xff\xfe=\x00\n" + b"".join(b"k%d = %s\n" % (n, b"x" * 500) for n in range(400))

@@ -40,14 +40,14 @@ def lacking(sets, nodes, *owned):
     return {each["name"]: each["missing"] for each in found}
 
 
-def test_complete_daemonset_is_not_reported():
+def test_daemonset_with_a_pod_on_every_node_is_not_reported():
     assert (
         lacking([daemonset()], [node("n1"), node("n2")], ("kube-proxy", "n1"), ("kube-proxy", "n2"))
         == {}
     )
 
 
-def test_node_that_lost_its_kubelet_labels_still_needs_its_pod():
+def test_missing_daemonset_pod_is_reported_on_a_node_that_lost_its_kubelet_labels():
     """Kubernetes considers the DaemonSet complete at that moment: 1 desired, 1 ready."""
     assert lacking([daemonset()], [node("n1"), node("n2", {})], ("kube-proxy", "n1")) == {
         "kube-proxy": [{"node": "n2", "excluded": False}]
@@ -69,7 +69,7 @@ def test_node_excluded_by_name_is_reported_for_a_critical_daemonset():
     assert lacking(sets, [node("n1"), node("n2")], ("kube-proxy", "n1")) == missing
 
 
-def test_daemonset_that_selects_nodes_by_name_is_expected_only_there():
+def test_daemonset_that_selects_nodes_by_name_needs_pods_only_on_those_nodes():
     """Such a DaemonSet is the user's own, even with the system-node-critical priority class."""
     chosen = {"key": "kubernetes.io/hostname", "operator": "In", "values": ["n1"]}
     by_field = {"key": "metadata.name", "operator": "In", "values": ["n1"]}
@@ -95,7 +95,9 @@ def test_daemonset_that_selects_nodes_by_name_is_expected_only_there():
         ({"key": "gpu", "operator": "Unheard", "values": ["1"]}, False),
     ],
 )
-def test_node_affinity_decides_where_a_pod_is_expected(expression, is_meant):
+def test_missing_daemonset_pod_is_reported_only_on_nodes_that_match_its_node_affinity(
+    expression, is_meant
+):
     sets = [daemonset("d", affinity=affinity(expression))]
     assert lacking(sets, [node("n1", {"gpu": "2", OS: "linux"})]) == (
         {"d": [{"node": "n1", "excluded": False}]}
@@ -116,7 +118,9 @@ def test_node_affinity_decides_where_a_pod_is_expected(expression, is_meant):
         ([{"key": "other", "operator": "Exists"}], False),
     ],
 )
-def test_tolerations_decide_where_a_pod_is_expected(tolerations, is_meant):
+def test_missing_daemonset_pod_is_reported_only_on_nodes_whose_taints_it_tolerates(
+    tolerations, is_meant
+):
     mine = {"key": "mine", "value": "yes", "effect": "NoSchedule"}
     soft = {"key": "soft", "effect": "PreferNoSchedule"}
     pressure = {"key": "node.kubernetes.io/disk-pressure", "effect": "NoSchedule"}
@@ -124,11 +128,11 @@ def test_tolerations_decide_where_a_pod_is_expected(tolerations, is_meant):
     assert bool(lacking([daemonset(tolerations=tolerations)], [there])) is is_meant
 
 
-def test_no_pod_is_expected_on_another_operating_system():
+def test_linux_daemonset_is_not_reported_as_missing_on_a_windows_node():
     assert lacking([daemonset()], [node("n1", os="windows")]) == {}
 
 
-def test_every_node_without_a_pod_is_listed():
+def test_list_of_nodes_that_lack_a_daemonset_pod_is_not_truncated():
     found = daemonsets.lacking(
         {"items": [daemonset()]}, {"items": [node(f"n{each}") for each in range(100)]}, set()
     )

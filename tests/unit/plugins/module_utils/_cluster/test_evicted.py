@@ -56,7 +56,7 @@ def drained(directory, api, nodes=("a",)):
 
 @pytest.mark.parametrize("nodes", [["a"], ["a", "b"]])
 @pytest.mark.parametrize("kind", ["StatefulSet", "ReplicaSet", "OperatorsOwn"])
-def test_a_resumed_drain_still_waits_for_the_replacement(tmp_path, kind, nodes):
+def test_resumed_drain_still_waits_for_replacements_of_already_evicted_pods(tmp_path, kind, nodes):
     api = Api(kind)
     records = drained(tmp_path, api, nodes)
     records.record(nodes)
@@ -67,27 +67,29 @@ def test_a_resumed_drain_still_waits_for_the_replacement(tmp_path, kind, nodes):
     assert not (tmp_path / "k8n-evicted/a").exists()
 
 
-def test_a_workload_that_was_scaled_down_is_not_awaited(tmp_path):
+def test_drain_does_not_wait_for_a_replacement_pod_if_the_workload_was_scaled_down(tmp_path):
     api = Api()
     records, api.wanted = drained(tmp_path, api), 1
     assert [*records.waiting(["a"], ())] == []
 
 
 @pytest.mark.parametrize("others", [0, 5000])
-def test_the_requests_do_not_grow_with_the_cluster(tmp_path, others):
+def test_number_of_api_requests_for_a_drain_is_independent_of_cluster_size(tmp_path, others):
     api = Api(others=others)
     assert [*drained(tmp_path, api).waiting(["a"], ())]
     assert api.requests == 4
 
 
-def test_a_damaged_record_is_not_overwritten(tmp_path):
+def test_corrupt_state_file_of_evicted_workloads_raises_an_error_instead_of_being_overwritten(
+    tmp_path,
+):
     records = drained(tmp_path, Api())
     (tmp_path / "k8n-evicted/a").write_text("{")
     with pytest.raises(AskError, match="is damaged"):
         records.record(["a"])
 
 
-def test_a_budget_that_delays_a_drain_is_named(tmp_path):
+def test_disruption_budget_that_allows_fewer_evictions_than_the_drain_needs_is_reported(tmp_path):
     api = Api(others=1)
     api.ready += [("db", "a"), ("app0", "b")]
     assert evicted.Records(tmp_path, api).record(["a", "b"]) == [

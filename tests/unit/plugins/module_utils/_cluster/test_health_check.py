@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that only a Job that completed late is evidence of a transient failure. The API is a mock."""
+"""Test detecting that kubeadm's upgrade health check Job completed after its timeout. The API is a mock."""
 
 from __future__ import annotations
 
@@ -24,7 +24,9 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster import health
     ],
     ids=["late", "in time", "never", "rejected", "old", "an earlier one was late"],
 )
-def test_only_the_latest_recent_job_counts_as_late(monkeypatch, jobs, expected):
+def test_upgrade_health_check_failure_is_transient_only_if_the_latest_job_completed_late(
+    monkeypatch, jobs, expected
+):
     monkeypatch.setattr(health_check, "_WAIT_SECONDS", 60 if expected else 0.05)
     monkeypatch.setattr(health_check, "_POLL_SECONDS", 0.01)
     now = int(time.time())
@@ -43,7 +45,7 @@ def test_only_the_latest_recent_job_counts_as_late(monkeypatch, jobs, expected):
     assert health_check.was_late(listed) is expected
 
 
-def test_wait_ends_after_both_leaders_renew_their_leases(monkeypatch):
+def test_wait_ends_after_scheduler_and_controller_manager_renew_their_leader_leases(monkeypatch):
     monkeypatch.setattr(health_check, "_POLL_SECONDS", 0)
     answers = ["", "111", "121", "", "131", "241", "unread"]
 

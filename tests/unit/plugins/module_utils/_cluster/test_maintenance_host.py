@@ -42,7 +42,7 @@ def test_required_reboot_is_detected_on_debian(tmp_path, name, booted, expected)
         (127, "", None),
     ],
 )
-def test_package_manager_error_leaves_the_reboot_need_unknown(
+def test_reboot_requirement_follows_the_package_manager_and_is_unknown_if_it_fails(
     tmp_path, monkeypatch, status, printed, expected
 ):
     monkeypatch.setattr(
@@ -51,13 +51,13 @@ def test_package_manager_error_leaves_the_reboot_need_unknown(
     assert maintenance.reboot_required(tmp_path) is expected
 
 
-def test_held_and_removed_packages_are_not_reported(monkeypatch):
+def test_list_of_packages_without_a_hold_omits_held_and_removed_packages(monkeypatch):
     listed = "containerd.io:amd64\t\tinstall\ndocker-ce\thold\ndocker.io\tdeinstall"
     monkeypatch.setattr(maintenance, "output", lambda *_given: listed)
     assert maintenance._unheld() == ["containerd.io"]
 
 
-def test_drain_fallback_runs_after_the_retries():
+def test_drain_falls_back_to_disable_eviction_after_all_retries_fail():
     calls = []
 
     def kubectl(argv):
@@ -70,7 +70,7 @@ def test_drain_fallback_runs_after_the_retries():
         node_drain.drain(kubectl, "n", "a=b", [ATTEMPT])
 
 
-def test_an_uncordon_is_retried_until_it_is_confirmed(monkeypatch):
+def test_uncordon_is_retried_until_kubectl_confirms_it(monkeypatch):
     monkeypatch.setattr(node_drain, "_DELAY_SECONDS", 0)
     answers = [
         (1, "", "refused"),

@@ -42,7 +42,7 @@ def started(folder: Path) -> subprocess.Popen[bytes]:
     )
 
 
-def test_a_program_runs_from_memory(tmp_path: Path) -> None:
+def test_program_sent_over_stdin_runs_without_writing_files(tmp_path: Path) -> None:
     program = boot.pack(SOURCES)
 
     said, complaint = started(tmp_path).communicate(
@@ -54,7 +54,7 @@ def test_a_program_runs_from_memory(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
-def test_echo_bytes_are_returned_immediately(tmp_path: Path) -> None:
+def test_bootstrap_echoes_the_first_input_bytes_back_without_buffering(tmp_path: Path) -> None:
     program = boot.pack(SOURCES)
     process = started(tmp_path)
     assert process.stdin and process.stdout
@@ -86,7 +86,7 @@ def test_missing_module_raises_module_not_found(tmp_path: Path, name: str) -> No
     assert f"ModuleNotFoundError: No module named '{name}'" in complaint.decode()
 
 
-def test_node_probe_runs_as_a_packed_program(tmp_path: Path) -> None:
+def test_node_probe_sent_over_stdin_returns_its_measurements_as_json(tmp_path: Path) -> None:
     request = {
         "sudo": {"samples": 1, "timeout": 30.0, "slow_seconds": 2.0},
         "hostname": {"expected": "other", "timeout": 5.0},

@@ -21,7 +21,9 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host import clock
         ("sys", [], []),
     ],
 )
-def test_running_time_services_are_found(tmp_path, monkeypatch, folder, services, found):
+def test_running_time_sync_services_are_detected_from_their_cgroups(
+    tmp_path, monkeypatch, folder, services, found
+):
     monkeypatch.setattr(clock, "_status", lambda: 0x2001)
     for name in services:
         (tmp_path / folder / name).mkdir(parents=True)
@@ -33,7 +35,7 @@ def test_running_time_services_are_found(tmp_path, monkeypatch, folder, services
 @pytest.mark.parametrize(
     ("status", "synchronised"), [(0x2001, True), (0x2041, False), (None, None)]
 )
-def test_synchronisation_is_read_from_the_kernel_status(
+def test_clock_synchronisation_is_read_from_the_adjtimex_status(
     tmp_path, monkeypatch, status, synchronised
 ):
     monkeypatch.setattr(clock, "_status", lambda: status)
@@ -41,7 +43,7 @@ def test_synchronisation_is_read_from_the_kernel_status(
     assert clock.collect({}, tmp_path)["synchronised"] is synchronised
 
 
-def test_timesyncd_flag_file_overrides_the_kernel_status(tmp_path, monkeypatch):
+def test_clock_is_reported_as_synchronised_if_the_timesyncd_flag_file_exists(tmp_path, monkeypatch):
     monkeypatch.setattr(clock, "_status", lambda: 0x2041)
     (tmp_path / "run/systemd/timesync").mkdir(parents=True)
     (tmp_path / "run/systemd/timesync/synchronized").touch()
@@ -49,14 +51,14 @@ def test_timesyncd_flag_file_overrides_the_kernel_status(tmp_path, monkeypatch):
     assert clock.collect({}, tmp_path)["synchronised"] is True
 
 
-def test_kernel_status_is_ignored_in_a_container(tmp_path, monkeypatch):
+def test_clock_synchronisation_is_unknown_in_a_container(tmp_path, monkeypatch):
     monkeypatch.setattr(clock, "_status", lambda: 0x2041)
     (tmp_path / ".dockerenv").touch()
 
     assert clock.collect({}, tmp_path)["synchronised"] is None
 
 
-def test_kernel_status_is_readable_without_privileges():
+def test_adjtimex_status_is_readable_without_root():
     status = clock._status()
 
     # The status is a set of flags, of which the highest is STA_CLK, 0x8000.

@@ -67,14 +67,14 @@ def test_collector_marked_last_runs_after_the_others():
     assert collect.collect({}, parts)["found"]["disk"] == {"before": ["quick"]}
 
 
-def test_left_out_collector_is_not_run():
+def test_collector_that_the_request_excludes_is_not_run():
     parts = {"good": Part(lambda _wants: {"x": 1}), "bad": Part(fail)}
 
     answer = collect.collect({"left_out": ["bad"]}, parts)
     assert (answer["found"], answer["failed"]) == ({"good": {"x": 1}}, {})
 
 
-def test_longest_duration_adds_the_last_collector_to_the_slowest():
+def test_total_timeout_is_the_longest_parallel_collector_plus_the_one_that_runs_last():
     parts = {"a": Part(fail, 1.0), "b": Part(fail, 2.0), "c": Part(fail, 4.0, last=True)}
 
     assert collect.longest(parts) == 6.0
@@ -104,7 +104,7 @@ collect.main({}, b"")
 """
 
 
-def test_alarm_kills_a_hanging_main_thread():
+def test_collector_process_is_killed_by_sigalrm_if_its_main_thread_hangs():
     done = subprocess.run(
         [sys.executable, "-c", STUCK], stdout=subprocess.PIPE, timeout=60, check=False
     )
@@ -113,7 +113,7 @@ def test_alarm_kills_a_hanging_main_thread():
 
 
 @pytest.mark.parametrize("own_session", [True, False])
-def test_no_process_remains_of_a_hanging_collector(own_session):
+def test_child_processes_of_a_hanging_collector_are_killed(own_session):
     # A unique duration that identifies this test's sleep processes.
     seconds = f"7{os.getpid()}.25"
     done = subprocess.run(
