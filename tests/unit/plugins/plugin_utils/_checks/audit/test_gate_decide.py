@@ -57,14 +57,14 @@ def waiver(check: str, source: str = "k8n_waivers") -> Waiver:
     return Waiver(check, None, None, source)
 
 
-def test_checks_stay_enabled_and_unknown_ones_do_not_block_if_none_fails() -> None:
+def test_kubespray_assertions_stay_enabled_if_none_fails_and_some_cannot_be_evaluated() -> None:
     decision = decide.decide([PASSING, UNKNOWN], [])
     assert not decision.ignore_assert_errors
     assert (decision.accepted, decision.blocking, decision.idle) == ([], [], [])
 
 
 @pytest.mark.parametrize("check", ["small", "stop_if_small"])
-def test_a_failure_is_waived_by_its_id_or_short_name(check: str) -> None:
+def test_failing_kubespray_assertion_can_be_waived_by_its_id_or_alias(check: str) -> None:
     given = waiver(check)
     decision = decide.decide([FAILING, PASSING], [given])
     assert decision.ignore_assert_errors
@@ -78,18 +78,18 @@ def test_one_failure_without_a_waiver_blocks_the_run() -> None:
     assert decision.blocking == [other]
 
 
-def test_an_unknown_check_blocks_a_waiver_run_unless_it_is_waived_by_name_too() -> None:
+def test_unevaluated_assertion_also_needs_a_waiver_once_a_failing_assertion_is_waived() -> None:
     assert decide.decide([FAILING, UNKNOWN], [waiver("small")]).blocking == [UNKNOWN]
     both = [waiver("small"), waiver("ask_the_cluster")]
     assert decide.decide([FAILING, UNKNOWN], both).ignore_assert_errors
 
 
-def test_waiver_of_a_passing_check_is_reported_as_idle() -> None:
+def test_waiver_of_a_passing_assertion_is_reported_as_unneeded() -> None:
     idle = waiver("stop_if_old")
     assert decide.decide([PASSING, FAILING], [waiver("small"), idle]).idle == [idle]
 
 
-def test_implicit_inventory_waiver_is_never_idle_or_unknown() -> None:
+def test_waiver_implied_by_the_inventory_is_never_reported_as_unneeded_or_misspelled() -> None:
     decision = decide.decide([PASSING], [waivers.BY_INVENTORY])
     assert decision.idle == []
     assert decide.unknown_ids([PASSING], [waivers.BY_INVENTORY], "2.31.0") == []
@@ -129,13 +129,13 @@ def test_ignore_assert_errors_as_an_extra_variable_is_rejected(given: object, sa
     assert decide.extra_var_error(given, decide.decide([PASSING], [])) == said
 
 
-def test_message_does_not_claim_success_if_a_check_is_unknown() -> None:
+def test_ignore_assert_errors_error_does_not_claim_that_unevaluated_assertions_pass() -> None:
     assert decide.extra_var_error(0, decide.decide([PASSING, UNKNOWN], [])).endswith(
         "Remove this option; no check that can be evaluated before the run fails on this cluster."
     )
 
 
-def test_ignore_assert_errors_message_points_to_the_waivers() -> None:
+def test_error_about_ignore_assert_errors_recommends_k8n_waivers_instead() -> None:
     assert decide.extra_var_error(True, decide.decide([FAILING], [])).endswith(
         "Remove this option; use the waivers shown above to skip only the failing checks."
     )
@@ -155,7 +155,7 @@ def test_report_is_short_if_all_checks_pass() -> None:
     )
 
 
-def test_report_lists_blocking_checks_and_the_waivers_for_them() -> None:
+def test_report_lists_blocking_assertions_and_the_extra_vars_option_that_waives_them() -> None:
     gates = [FAILING, UNKNOWN]
     assert text.audit(gates, decide.decide(gates, []), "2.31.0", 80) == (
         "KUBESPRAY'S OWN CHECKS: Kubespray 2.31.0 has 2 that ignore_assert_errors would\n"
@@ -226,7 +226,9 @@ BROKEN = gate("version", "fails", waivable=False, failures=FAILING["failures"])
 
 
 @pytest.mark.parametrize("failing", [FIXED, BROKEN])
-def test_unwaivable_failure_blocks_and_no_waiver_is_offered(failing: dict[str, Any]) -> None:
+def test_failing_assertion_that_cannot_be_waived_blocks_and_no_waiver_is_offered(
+    failing: dict[str, Any],
+) -> None:
     decision = decide.decide([failing], [waiver(failing["id"])])
     assert decision.blocking == [failing]
     assert not decision.ignore_assert_errors
@@ -248,7 +250,9 @@ def test_suggested_waivers_exclude_unwaivable_checks() -> None:
     )
 
 
-def test_unknown_check_that_cannot_be_disabled_needs_no_waiver() -> None:
+def test_unevaluated_assertion_needs_no_waiver_if_ignore_assert_errors_does_not_disable_it() -> (
+    None
+):
     later = gate("at_the_end", "unknown", fixed=True, waivable=False)
     assert decide.decide([FAILING, later], [waiver("small")]).ignore_assert_errors
     shown = text.audit([PASSING, later], decide.decide([PASSING, later], []), "2.31.0", 300)
@@ -337,7 +341,7 @@ def test_host_failure_already_shown_by_preflight_is_not_repeated() -> None:
     assert "finding above\n         roles/x/tasks/main.yml:7\n\nKubespray does not start" in shown
 
 
-def test_run_once_failure_refers_to_a_preflight_finding_on_any_host() -> None:
+def test_failing_run_once_assertion_refers_to_the_preflight_finding_of_any_host() -> None:
     once = {**SMALL[0], "once": True}
     decision = decide.decide([once], [])
     told = frozenset({("(controller)", "memory_low")})
@@ -350,7 +354,7 @@ def level(check: str, *hosts: str) -> Waiver:
     return Waiver(check, None, None, "k8n_checks", frozenset(hosts))
 
 
-def test_k8n_checks_level_waives_a_failure_only_on_its_hosts() -> None:
+def test_level_in_k8n_checks_waives_an_assertion_only_if_set_on_every_failing_host() -> None:
     assert decide.decide(SMALL, [level("memory_low", "n1", "n3")]).ignore_assert_errors
     assert decide.decide(SMALL, [level("memory_low", "n3")]).blocking_names == ["memory_low"]
     assert decide.decide([FAILING], [level("small", "n1")]).blocking_names == ["small"]
@@ -360,7 +364,7 @@ def test_k8n_checks_level_waives_a_failure_only_on_its_hosts() -> None:
     )
 
 
-def test_waiver_is_idle_only_if_preflight_finds_nothing_either() -> None:
+def test_waiver_is_reported_as_unneeded_only_if_both_kubespray_and_preflight_checks_pass() -> None:
     passing = gate("stop_if_memory_is_too_small_for_nodes", "passes", "memory_low")
     given = waiver("memory_low")
     assert decide.decide([passing], [given]).idle == []
@@ -369,7 +373,7 @@ def test_waiver_is_idle_only_if_preflight_finds_nothing_either() -> None:
     assert decide.decide([passing], [level("memory_low", "n1")], frozenset()).idle == []
 
 
-def test_preflight_only_check_is_a_valid_waiver_id() -> None:
+def test_id_of_a_preflight_check_without_a_kubespray_assertion_is_accepted_in_k8n_waivers() -> None:
     assert decide.unknown_ids([FAILING], [waiver("swap_on")], "2.31.0") == []
     assert decide.unknown_ids([FAILING], [waiver("swp_on")], "2.31.0") == [
         "k8n_waivers: Kubespray 2.31.0 has no check 'swp_on'; did you mean swap_on?"

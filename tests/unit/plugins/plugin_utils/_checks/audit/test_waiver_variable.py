@@ -26,7 +26,7 @@ c
 """
 
 
-def test_the_hosts_of_a_task_share_one_variable_manager(
+def test_reading_k8n_checks_for_many_hosts_creates_only_one_variable_manager(
     tmp_path: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "hosts.ini").write_text(INVENTORY)

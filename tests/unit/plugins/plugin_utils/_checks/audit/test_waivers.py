@@ -25,7 +25,7 @@ def waiver(check: str, reason: str | None = None, until: datetime.date | None = 
 
 
 @pytest.mark.parametrize("text", ["", "null", "[]", "''"])
-def test_empty_value_waives_nothing(text: str) -> None:
+def test_empty_k8n_waivers_yields_no_waivers_and_no_errors(text: str) -> None:
     assert parse(text) == ([], [])
 
 
@@ -47,7 +47,9 @@ def test_empty_value_waives_nothing(text: str) -> None:
         ("[{check: even_etcd, until: 2026-02-01}]", [waiver("even_etcd", None, TODAY)]),
     ],
 )
-def test_valid_waivers_are_parsed(text: str, waivers: list[Waiver]) -> None:
+def test_k8n_waivers_accepts_a_string_a_list_of_ids_or_a_list_of_mappings(
+    text: str, waivers: list[Waiver]
+) -> None:
     assert parse(text) == (waivers, [])
 
 
@@ -131,7 +133,9 @@ def test_waiver_records_whether_it_came_from_extra_vars() -> None:
         ),
     ],
 )
-def test_invalid_waivers_are_reported(text: str, mistakes: list[str]) -> None:
+def test_malformed_or_expired_waiver_is_reported_with_its_position_in_k8n_waivers(
+    text: str, mistakes: list[str]
+) -> None:
     assert parse(text)[1] == mistakes
 
 
@@ -145,12 +149,12 @@ def test_duplicate_waiver_is_reported() -> None:
     )
 
 
-def test_invalid_entry_is_dropped_and_valid_entries_are_kept() -> None:
+def test_one_invalid_waiver_does_not_prevent_parsing_the_valid_ones() -> None:
     waivers, mistakes = parse("[{check: even_etcd, until: soon}, memory]")
     assert waivers == [waiver("memory")]
     assert len(mistakes) == 1
 
 
-def test_two_old_aliases_of_one_check_are_not_duplicates() -> None:
+def test_waivers_for_two_old_aliases_of_one_check_are_not_reported_as_duplicates() -> None:
     waivers, mistakes = parse("[node_memory, control_plane_memory]")
     assert ([each.check for each in waivers], mistakes) == (["memory_low", "memory_low"], [])

@@ -78,7 +78,7 @@ def test_every_check_has_a_result_for_every_probed_host() -> None:
     }
 
 
-def test_hosts_are_compared_even_without_kubespray() -> None:
+def test_duplicate_host_identifiers_are_checked_even_without_kubespray_network_settings() -> None:
     probes = check.known({f"n{number}": probe(number) for number in (1, 2)})
     found = check.check(probes, {"network": None}, 2)
     assert found["hosts"]["n1"]["passed"] == [each.id for each in clones.CHECKS]

@@ -73,7 +73,7 @@ def test_hosts_with_unique_identifiers_pass() -> None:
         ),
     ],
 )  # fmt: skip
-def test_duplicate_identifier_is_reported_on_both_hosts_only(
+def test_duplicate_identifier_is_reported_only_on_the_hosts_that_share_it(
     key: str, value: object, check: str, severity: str, message: str
 ) -> None:
     found = judged(
@@ -86,7 +86,7 @@ def test_duplicate_identifier_is_reported_on_both_hosts_only(
     assert (problem["id"], problem["severity"], problem["message"]) == (check, severity, message)
 
 
-def test_duplicate_machine_id_fix_includes_commands() -> None:
+def test_duplicate_machine_id_finding_lists_the_commands_that_regenerate_it() -> None:
     found = judged({f"n{number}": identity(number, machine_id="abc") for number in (1, 2)})
     [problem] = found["n1"]
     assert isinstance(problem, dict)
@@ -99,7 +99,7 @@ def test_duplicate_machine_id_fix_includes_commands() -> None:
     )
 
 
-def test_duplicate_host_key_fix_updates_the_cluster_known_hosts() -> None:
+def test_fix_for_duplicate_ssh_host_keys_restarts_sshd_and_removes_the_known_hosts_entry() -> None:
     found = judged({f"n{number}": identity(number, host_keys=["SHA256:x"]) for number in (1, 2)})
     [problem] = found["n1"]
     assert isinstance(problem, dict)
@@ -139,21 +139,21 @@ def test_containers_on_one_machine_may_share_its_product_uuid() -> None:
 
 
 @pytest.mark.parametrize("uuid", ["03000200-0400-0500-0006-000700080009", "Not Settable", None])
-def test_placeholder_product_uuid_is_treated_as_unknown(uuid: str | None) -> None:
+def test_placeholder_product_uuid_makes_the_duplicate_check_unknown(uuid: str | None) -> None:
     found = judged({f"n{number}": identity(number, product_uuid=uuid) for number in (1, 2)})
     reason = "The host did not report the product UUID: it is not set, or is readable only by root."
     assert found["n1"] == [Unknown("product_uuid_duplicate", reason)]
 
 
 @pytest.mark.parametrize("mac", ["ee:ee:ee:ee:ee:ee", "00:00:5E:00:01:33", "00:00:5e:00:02:0a"])
-def test_intentionally_shared_mac_address_is_not_reported(mac: str) -> None:
+def test_shared_calico_or_vrrp_mac_address_is_not_reported_as_a_duplicate(mac: str) -> None:
     hosts = {f"n{number}": identity(number) for number in (1, 2)}
     for host in hosts.values():
         host["macs"].append(mac)
     assert judged(hosts) == {"n1": [], "n2": []}
 
 
-def test_host_without_identifiers_is_unknown() -> None:
+def test_duplicate_checks_are_unknown_for_a_host_that_reports_no_identifiers() -> None:
     found = judged({"n1": None, "n2": identity(2), "n3": {}})
     assert found["n1"] == [
         Unknown(check.id, "The host did not report its identifiers.") for check in clones.CHECKS
@@ -162,7 +162,7 @@ def test_host_without_identifiers_is_unknown() -> None:
     assert Unknown("machine_id_duplicate", "The host did not report the machine-id.") in found["n3"]
 
 
-def test_checks_are_skipped_for_a_single_host() -> None:
+def test_duplicate_identifier_checks_are_skipped_for_a_single_host() -> None:
     reason = "There is no other host to compare with."
     assert judged({"n1": identity(1)}) == {
         "n1": [Skipped(check.id, reason) for check in clones.CHECKS]
@@ -185,7 +185,7 @@ def test_untrusted_identifiers_are_sanitised_and_truncated() -> None:
     assert len(judged({"n1": identity(1, **strange), "n2": identity(2)})["n1"]) == 3
 
 
-def test_long_host_list_is_truncated_with_a_count() -> None:
+def test_duplicate_identifier_finding_names_100_hosts_and_counts_the_rest() -> None:
     found = judged({f"n{number}": identity(number, machine_id="a") for number in range(250)})
     [problem] = found["n7"]
     assert isinstance(problem, dict)

@@ -57,7 +57,7 @@ def compare(found, variables=None, batch=False):
         ({"calico_pool_cidr": "10.9.0.0/16", "kube_network_plugin": "flannel"}, False, []),
     ],
 )
-def test_a_pool_outside_the_pod_subnet_blocks_only_a_new_cluster(variables, ran, fixes):
+def test_calico_pool_outside_the_pod_subnet_blocks_only_the_first_deployment(variables, ran, fixes):
     problems = compare({"cp": {"kubeadm": {"ran": ran}}}, CALICO | variables)["cluster"]["problems"]
     assert [each["fix"] for each in problems if each["severity"] == "block"] == fixes
 
@@ -72,7 +72,9 @@ def test_a_pool_outside_the_pod_subnet_blocks_only_a_new_cluster(variables, ran,
         ({"w": ABSENT}, []),
     ],
 )
-def test_an_absent_load_balancer_blocks_unless_a_host_may_bring_it_up(endpoints, blocked):
+def test_missing_api_load_balancer_blocks_unless_a_cluster_host_may_provide_its_address(
+    endpoints, blocked
+):
     hosts = compare({host: {"api_endpoint": each} for host, each in endpoints.items()})["hosts"]
     assert [
         (host, each["id"], each["severity"]) for host in hosts for each in hosts[host]["problems"]
@@ -89,7 +91,7 @@ def test_an_absent_load_balancer_blocks_unless_a_host_may_bring_it_up(endpoints,
         ("nothing", "virtual_ipaddress { 192.0.2.9 }", False),
     ],
 )
-def test_keepalived_counts_only_if_it_runs_and_manages_the_address(
+def test_virtual_ip_is_attributed_to_keepalived_only_if_it_runs_and_may_manage_that_ip(
     started_by, config, expected, tmp_path
 ):
     for name, text in ((started_by, "keepalived\n"), ("etc/keepalived/keepalived.conf", config)):
@@ -99,5 +101,7 @@ def test_keepalived_counts_only_if_it_runs_and_manages_the_address(
 
 
 @pytest.mark.parametrize(("batch", "read"), [(True, ["w"]), (False, ["cp", "w"])])
-def test_a_host_is_read_once_and_only_in_its_own_batch(batch, read):
+def test_hostvars_are_read_once_per_host_and_in_a_batch_only_for_the_hosts_of_that_batch(
+    batch, read
+):
     assert compare({"w": {"network": {}}}, batch=batch)["read"] == read

@@ -59,7 +59,7 @@ def test_only_mirrored_downloads_for_the_given_architectures_are_checked() -> No
     assert both["images"][0]["architectures"] == ["arm64", "amd64"]
 
 
-def test_no_image_is_checked_without_registry_host() -> None:
+def test_no_image_is_looked_up_in_the_mirror_if_registry_host_is_unset() -> None:
     assert mirror.wants({**DOWNLOADS, "registry_host": None}, ["x86_64"])["images"] == []
 
 
@@ -75,11 +75,11 @@ def judge(found: dict[str, Any], elsewhere: bool = False) -> list[Finding]:
     return list(mirror.judge(answers, WANTS, "n1", elsewhere))
 
 
-def test_findings_for_each_download_status() -> None:
+def test_wrong_mirror_content_blocks_and_a_failed_download_makes_the_check_unknown() -> None:
     found = {
         "files": [
             {"name": f"{FILES}/a", "status": 200, "error": "9 bytes with sha256:3"},
-            # Each host's own download check already reports a 404.
+            # The per-host download check already reports a 404.
             {"name": f"{FILES}/b", "status": 404, "error": None},
             {"name": f"{FILES}/c", "status": None, "error": "timed out"},
             {"name": f"{FILES}/d", "status": 401, "error": None},
@@ -116,7 +116,7 @@ def test_findings_for_each_download_status() -> None:
     ]
 
 
-def test_missing_file_blocks_if_no_host_check_covers_it() -> None:
+def test_http_404_from_the_mirror_blocks_if_no_per_host_download_check_reports_it() -> None:
     found = {"files": [{"name": f"{FILES}/b", "status": 404, "error": None}], "images": []}
     said = f"{FILES}/b is not the file that Kubespray expects (checked from n1): status 404."
     assert judge(found, elsewhere=True) == [block("mirror_file_wrong", said, BUNDLE)]

@@ -29,7 +29,7 @@ def findings(*nodes):
     return [each for host, each in addresses.judge(named) if host == "n1"]
 
 
-def test_a_shared_default_address_blocks_until_ip_is_set():
+def test_same_default_route_address_on_two_hosts_blocks_unless_the_ip_variable_is_set():
     (problem,) = findings(node("etcd"), node("etcd"))
     assert (problem["id"], problem["severity"]) == ("ip_duplicate", "block")
     assert problem["message"].startswith(f"Kubespray would use {NAT} as the ip of 2 hosts")
@@ -51,13 +51,13 @@ def test_only_workers_may_share_an_access_ip():
 
 
 @pytest.mark.parametrize("value", [None, "{{ ansible_eth1.ipv4.address }}"])
-def test_an_ip_that_needs_facts_is_unknown(value):
+def test_duplicate_ip_check_is_unknown_if_the_ip_variable_depends_on_ungathered_facts(value):
     assert findings(node(ip=value), node(ip=value)) == [
         Unknown("ip_duplicate", "Cannot determine the node address of this host.")
     ]
 
 
-def test_one_machine_under_two_names_is_not_an_address_problem():
+def test_two_inventory_names_for_one_machine_are_not_reported_as_a_duplicate_ip():
     assert not findings(node(boot="a"), node(boot="a"))
     assert findings(node(boot="a"), node(boot="b"))
 
@@ -70,17 +70,17 @@ def test_one_machine_under_two_names_is_not_an_address_problem():
         {"ip6": "192.0.2.1", "enable_dual_stack_networks": True},
     ],
 )
-def test_address_of_the_wrong_family_blocks(variables):
+def test_ipv6_address_in_an_ipv4_variable_or_vice_versa_blocks(variables):
     (problem,) = findings(node(**variables))
     assert (problem["id"], problem["severity"]) == ("ip_wrong_family", "block")
     assert problem["message"].split()[0] in variables
 
 
-def test_disabled_address_family_is_ignored():
+def test_ipv6_address_in_the_ip_variable_is_ignored_if_ipv4_stack_is_false():
     assert not findings(node(ip="fd00::1", ip6="fd00::1", ipv4_stack=False, ipv6_stack=True))
 
 
-def test_a_second_network_warns_until_ip_is_set():
+def test_host_on_two_networks_gets_a_warning_unless_the_ip_variable_is_set():
     more = [("eth1", "192.0.2.1/24")]
     (problem,) = findings(node(more=more))
     assert (problem["id"], problem["severity"]) == ("ip_not_set", "warn")
@@ -88,13 +88,13 @@ def test_a_second_network_warns_until_ip_is_set():
     assert not findings(node(more=more, ip=NAT))
 
 
-def test_bridges_and_virtual_addresses_do_not_count_as_a_second_network():
+def test_container_bridges_and_virtual_ips_cause_no_warning_about_a_second_network():
     bridges = [(name, "172.17.0.1/16") for name in ("docker0", "cni0", "kube-bridge")]
     assert not findings(node(more=[*bridges, ("eth0", "192.0.2.9/32"), ("eth0", "fd00::1/64")]))
 
 
 @pytest.mark.parametrize(("ipv4", "severity"), [(True, "warn"), (False, "block")])
-def test_enabled_family_without_an_address_is_reported(ipv4, severity):
+def test_host_without_an_ipv6_address_warns_in_dual_stack_and_blocks_in_ipv6_only(ipv4, severity):
     problem, _unknown = findings(node(ipv4_stack=ipv4, ipv6_stack=True))
     assert (problem["id"], problem["severity"]) == ("ip_not_set", severity)
 
@@ -106,6 +106,6 @@ def test_duplicate_node_or_etcd_member_name_blocks(variable):
     assert variable in problem["fix"]
 
 
-def test_kubeadm_ignores_etcd_member_name():
+def test_duplicate_etcd_member_name_is_allowed_if_kubeadm_deploys_etcd():
     same = {"etcd_member_name": "a", "etcd_deployment_type": "kubeadm"}
     assert not findings(node("etcd", **same), node("etcd", "192.0.2.2", **same))

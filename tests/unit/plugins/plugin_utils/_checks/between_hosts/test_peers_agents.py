@@ -53,7 +53,7 @@ def talk(command, *questions, timeout=30.0):
     return asyncio.run(all_of_it())
 
 
-def test_remote_command_is_shell_quoted():
+def test_python_path_in_the_command_that_starts_the_agent_is_shell_quoted():
     assert remote_command("/usr/bin/python3", through_sudo=False) == (
         "exec /usr/bin/python3 -I -S -c 'import sys;i=sys.stdin.buffer;"
         'exec(compile(i.read(int(i.readline())),"k8n","exec"))\''
@@ -63,14 +63,14 @@ def test_remote_command_is_shell_quoted():
     )
 
 
-def test_agent_greets_and_answers_a_request():
+def test_network_test_agent_starts_and_returns_the_current_time_on_request():
     greeting, answer = talk(REAL, {"do": "time"})
 
     assert greeting.root is (os.geteuid() == 0)
     assert abs(answer["time"] - time.time()) < 60
 
 
-def test_login_banner_and_warnings_before_the_greeting_are_ignored():
+def test_login_banner_and_sudo_warnings_before_the_first_agent_message_are_ignored():
     noise = "echo 'Welcome to \x1b[31mhost'; echo 'sudo: unable to resolve host n1' >&2; printf 'no line: '"
 
     assert len(talk(f"{noise}; {REAL}", {"do": "time"})) == 2
@@ -104,7 +104,7 @@ def test_agent_startup_failure_is_reported(command, text):
     assert time.monotonic() - started < 25
 
 
-def test_agent_startup_times_out():
+def test_agent_that_never_responds_at_startup_raises_a_timeout_error():
     started = time.monotonic()
 
     with pytest.raises(AgentError, match=r"^the network test agent did not start within 1 s$"):
@@ -129,7 +129,7 @@ GREETS = "cat >/dev/null & echo '{\"k8n-token\": true}'; "
         ("head -c 3000000 /dev/zero", "the host returned a line that is too long"),
     ],
 )  # fmt: skip
-def test_agent_failure_after_the_greeting_is_reported(does, text):
+def test_agent_that_exits_or_sends_garbage_after_startup_raises_an_error_with_the_cause(does, text):
     started = time.monotonic()
 
     with pytest.raises(AgentError, match=f"^{text}$"):
@@ -154,7 +154,7 @@ def test_missing_ssh_binary_is_reported():
         Agent((b"/nowhere/ssh",))
 
 
-def test_open_file_limit_is_reported(monkeypatch):
+def test_reaching_the_open_file_limit_when_starting_ssh_raises_an_agent_error(monkeypatch):
     def refuse():
         raise OSError(errno.EMFILE, os.strerror(errno.EMFILE))
 
@@ -175,7 +175,7 @@ def test_agent_that_does_not_exit_is_killed():
     assert time.monotonic() - started < 30
 
 
-def test_nothing_secret_and_no_variable_is_in_the_argv_of_an_agent():
+def test_agent_command_line_does_not_contain_the_token():
     """The agent's source and all requests are sent on standard input."""
     process = subprocess.Popen(
         shell(REAL), stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True

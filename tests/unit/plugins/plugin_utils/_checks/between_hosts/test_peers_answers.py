@@ -13,7 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts.
 UNEXPECTED = "the host returned an unexpected response"
 
 
-def test_line_is_decoded_as_a_json_object():
+def test_agent_response_line_is_decoded_as_a_json_object():
     assert answers.decode(b'{"time": 1.5}\n') == {"time": 1.5}
 
 
@@ -27,14 +27,14 @@ def test_line_is_decoded_as_a_json_object():
         (b'{"error": "OSError: \\u001b[2J"}', "the network test agent failed: OSError: [2J"),
     ],
 )
-def test_invalid_line_raises_a_sanitised_error(line, text):
+def test_invalid_agent_response_raises_an_error_without_control_characters(line, text):
     with pytest.raises(AgentError) as caught:
         answers.decode(line)
 
     assert str(caught.value) == text
 
 
-def test_valid_greeting_is_parsed():
+def test_first_agent_message_yields_the_address_firewall_and_root_status_of_the_host():
     assert answers.greeting(
         {"address": "10.1.1.1", "firewall": "ufw", "root": True}
     ) == answers.Greeting("10.1.1.1", "ufw", True)
@@ -44,7 +44,7 @@ def test_valid_greeting_is_parsed():
     "greeting",
     [{}, {"address": 3, "firewall": "rm -rf /", "root": "yes"}, {"address": "127.0.0.1"}],
 )
-def test_invalid_greeting_fields_are_ignored(greeting):
+def test_invalid_fields_in_the_first_agent_message_are_replaced_with_defaults(greeting):
     assert answers.greeting(greeting) == answers.Greeting(None, None, False)
 
 
@@ -70,12 +70,12 @@ def test_only_usable_unicast_addresses_are_accepted(given, address):
 
 
 @pytest.mark.parametrize("time", [None, "1", True, -1, 10**400, float("nan"), float("inf")])
-def test_invalid_time_is_rejected(time):
+def test_agent_response_with_an_invalid_timestamp_is_rejected(time):
     with pytest.raises(AgentError, match=UNEXPECTED):
         answers.clock({"time": time})
 
 
-def test_listen_response_is_parsed():
+def test_agent_response_to_a_listen_request_yields_port_states_and_spare_ports():
     assert answers.listening(
         {"ports": ["listening", "in_use"], "spare": {"tcp": 40001, "udp": 0}}, 2
     ) == answers.Listening(("listening", "in_use"), 40001, 0)
@@ -99,7 +99,7 @@ def test_malformed_listen_response_is_rejected(answer):
         answers.listening(answer, 2)
 
 
-def test_probe_response_is_parsed():
+def test_agent_response_to_a_probe_request_yields_port_states_round_trips_and_mtu():
     answer = {
         "targets": [
             {
@@ -132,7 +132,7 @@ def test_malformed_probe_response_is_rejected(target):
         answers.probed({"targets": [target]}, [1])
 
 
-def test_round_trip_list_is_truncated():
+def test_at_most_100_round_trip_times_are_read_from_an_agent_response():
     assert (
         len(answers.probed({"targets": [{"ports": [], "rtt": [1.0] * 10_000}]}, [0])[0].round_trips)
         == 100

@@ -24,7 +24,7 @@ def only(findings: Iterable[Any]) -> Any:
     return finding
 
 
-def test_clock_offset_comes_from_the_fastest_exchange():
+def test_clock_offset_is_computed_from_the_time_query_with_the_shortest_round_trip():
     # Recorded on a control node that was busy with 100 hosts. The queried host's clock is 2 s ahead.
     exchanges = [
         Exchange(100.0, 100.9, 102.85),
@@ -46,7 +46,9 @@ def clocks(*offsets, error=0.001):
     ("offsets", "median"),
     [((3.0,), 3.0), ((1.0, 2.0, 90.0), 2.0), ((0.1, 90.0), 0.1), ((-5.0, -5.1, -5.2, -5.3), -5.1)],
 )
-def test_median_offset_is_computed(offsets, median):
+def test_median_clock_offset_of_an_even_host_count_is_the_middle_value_closer_to_zero(
+    offsets, median
+):
     assert clock.median(clocks(*offsets)) == median
 
 
@@ -57,7 +59,7 @@ def test_clocks_that_agree_pass():
     assert [list(clock.judge(name, found, LIMITS)) for name in found] == [[], [], []]
 
 
-def test_only_the_host_with_the_offset_gets_a_warning():
+def test_only_the_host_whose_clock_differs_from_the_median_gets_a_warning():
     found = clocks(0.0, 0.01, -1.7)
 
     assert list(clock.judge("n1", found, LIMITS)) == []
@@ -69,14 +71,14 @@ def test_only_the_host_with_the_offset_gets_a_warning():
     assert "timedatectl set-ntp true" in problem["fix"]
 
 
-def test_large_offset_blocks():
+def test_clock_offset_of_an_hour_blocks():
     problem = only(clock.judge("n2", clocks(0.0, 3600.4, 0.0), LIMITS))
 
     assert problem["severity"] == "block"
     assert problem["message"].startswith("The clock is 3600 s ahead of the median of all hosts")
 
 
-def test_control_node_clock_breaks_the_tie_between_two_hosts():
+def test_of_two_hosts_with_different_clocks_the_one_further_from_the_control_node_is_reported():
     found = clocks(0.002, 7.0)
 
     assert list(clock.judge("n1", found, LIMITS)) == []
@@ -100,7 +102,7 @@ def test_large_measurement_error_makes_the_offset_unknown():
     ]
 
 
-def test_warning_threshold_is_configurable():
+def test_raising_the_clock_offset_seconds_threshold_suppresses_the_warning():
     assert (
         list(clock.judge("n3", clocks(0.0, 0.0, 1.5), {**LIMITS, "clock_offset_seconds": 2.0}))
         == []
@@ -117,20 +119,20 @@ def test_check_is_skipped_for_a_single_host():
     ("offset", "severities"),
     [(0.502, ["warn"]), (0.5, []), (60.0, ["warn"]), (60.002, ["block"]), (-60.002, ["block"])],
 )
-def test_half_a_second_warns_and_a_minute_blocks(offset, severities):
+def test_clock_offset_above_half_a_second_warns_and_above_a_minute_blocks(offset, severities):
     """The measurement error, here 0.001 s, is subtracted before the comparison."""
     found: list[Any] = list(clock.judge("n3", clocks(0.0, 0.0, offset), LIMITS))
 
     assert [problem["severity"] for problem in found] == severities
 
 
-def test_measurement_error_of_half_a_second_is_acceptable():
+def test_clock_check_still_passes_with_a_measurement_error_of_half_a_second():
     found = {**clocks(0.0, 0.0), "n3": Clock(0.0, 0.5)}
 
     assert list(clock.judge("n3", found, LIMITS)) == []
 
 
-def test_blocking_threshold_is_configurable():
+def test_lowering_clock_offset_block_seconds_makes_a_small_offset_block():
     found = clocks(0.0, 0.0, 3.0)
 
     problem = only(clock.judge("n3", found, {**LIMITS, "clock_offset_block_seconds": 2.0}))

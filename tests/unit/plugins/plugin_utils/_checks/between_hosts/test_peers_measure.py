@@ -83,7 +83,7 @@ def test_hosts_with_the_same_address_are_not_tested_against_each_other():
     assert (found.lost, found.results, found.mtus) == ({}, {}, {})
 
 
-def test_healthy_hosts_are_fully_measured():
+def test_clocks_ports_latency_and_mtu_are_measured_between_healthy_hosts():
     hubs = [peer(number, "kube_control_plane", "etcd") for number in (1, 2)]
     workers = [peer(number, "kube_node") for number in (3, 4)]
     wanted = ports()
@@ -101,7 +101,7 @@ def test_healthy_hosts_are_fully_measured():
         assert exchange.sent <= exchange.remote <= exchange.received
     assert found.listening["n1"] == {kubelet: "listening", vxlan: "listening", etcd: "listening"}
     assert found.listening["n3"] == {kubelet: "listening", vxlan: "listening"}
-    # All 12 directed pairs: the two hubs test each other, and each worker tests both hubs and the other worker.
+    # All 12 directed pairs: each of the two control plane hosts and two workers tests the other three.
     assert len(found.results) == 12
     assert found.results["n1", "n2"] == {kubelet: "open", vxlan: "open", etcd: "open"}
     assert found.results["n3", "n1"] == {kubelet: "open", vxlan: "open"}
@@ -110,7 +110,7 @@ def test_healthy_hosts_are_fully_measured():
     assert not any(map(listens, wanted))
 
 
-def test_round_trips_are_measured_without_any_port():
+def test_etcd_latency_is_measured_even_if_there_are_no_ports_to_test():
     hubs = [peer(number, "etcd") for number in (1, 2)]
 
     found, _seconds = run(*hubs, wanted=[])
@@ -119,7 +119,7 @@ def test_round_trips_are_measured_without_any_port():
     assert len(found.round_trips["n1", "n2"]) == 5
 
 
-def test_port_of_a_running_service_is_probed_and_left_alone():
+def test_port_held_by_a_running_service_is_reported_as_in_use_and_still_probed():
     with socket.socket() as service:
         service.bind(("127.0.8.1", 0))
         service.listen(5)
@@ -132,7 +132,7 @@ def test_port_of_a_running_service_is_probed_and_left_alone():
 
 
 @pytest.mark.slow
-def test_failing_hosts_do_not_hold_up_the_healthy_ones():
+def test_hosts_whose_agent_fails_to_start_do_not_prevent_measuring_the_others():
     trouble = {
         11: ("exec sleep 60", "the network test agent did not start within 8 s"),
         12: ("echo 'n12: Permission denied (publickey).' >&2; exit 255",
@@ -153,7 +153,9 @@ def test_failing_hosts_do_not_hold_up_the_healthy_ones():
     assert seconds < 40
 
 
-def test_unexpected_exception_affects_only_its_host(monkeypatch):
+def test_unexpected_exception_while_querying_a_host_is_reported_as_check_crashed_on_that_host(
+    monkeypatch,
+):
     """An exception at any stage of querying a host is reported for that host only."""
 
     def strange(answer):
@@ -211,7 +213,7 @@ def test_measurement_continues_if_an_agent_dies(tmp_path):
 
 
 @pytest.mark.slow
-def test_timeout_covers_the_total_time_of_a_slow_agent(tmp_path):
+def test_agent_times_out_if_its_slow_responses_add_up_to_more_than_the_timeout(tmp_path):
     slow = altered(
         tmp_path / "slow.py",
         b'return {"time": time.time()}',
@@ -235,8 +237,10 @@ def test_host_without_an_address_is_reported(tmp_path):
     }
 
 
-def test_workers_are_measured_in_batches(monkeypatch):
-    """Batches keep the number of open files low. The hubs take part in every batch."""
+def test_every_worker_is_tested_against_the_etcd_host_when_workers_are_split_into_batches(
+    monkeypatch,
+):
+    """Batches keep the number of open files low. Control plane and etcd hosts take part in every batch."""
     monkeypatch.setattr(measure, "_BATCH", 2)
     workers = [peer(number, "kube_node") for number in range(2, 7)]
 
@@ -248,7 +252,9 @@ def test_workers_are_measured_in_batches(monkeypatch):
         assert (f"n{number}", "n1") in found.results
 
 
-def test_lost_hub_is_excluded_from_later_batches(monkeypatch, tmp_path):
+def test_etcd_host_whose_agent_died_is_not_probed_by_the_following_worker_batches(
+    monkeypatch, tmp_path
+):
     monkeypatch.setattr(measure, "_BATCH", 1)
     dying = altered(
         tmp_path / "dying.py",

@@ -64,7 +64,7 @@ def test_finding_goes_to_the_host_that_large_packets_cannot_reach():
     )
 
 
-def test_sender_with_other_healthy_paths_is_not_blamed():
+def test_low_path_mtu_is_reported_on_the_receiver_if_the_other_paths_of_the_sender_are_fine():
     paths = {("a", "b"): Mtu(1500, 1500), ("a", "c"): Mtu(1500, 1400), ("b", "a"): Mtu(1500, 1500)}
 
     found: dict[str, list[Any]] = dict(judged("abc", {**paths, ("c", "b"): Mtu(1500, 1500)}, VXLAN))
@@ -88,7 +88,7 @@ def test_low_mtu_in_both_directions_is_reported_once():
     }
 
 
-def test_low_path_mtu_passes_if_the_pod_mtu_fits():
+def test_low_path_mtu_passes_if_the_pod_mtu_plus_vxlan_overhead_does_not_exceed_it():
     settings = {"network": {"plugin": "calico", "encapsulation": "vxlan", "mtu": 1370}}
 
     assert judge(settings, b=Mtu(1500, 1420)) == []
@@ -103,7 +103,7 @@ def test_pod_mtu_plus_overhead_above_the_interface_mtu_is_reported():
     assert problem["fix"].startswith("Set calico_mtu: 1450 for all hosts")
 
 
-def test_fix_is_generic_for_a_plugin_without_an_mtu_variable():
+def test_mtu_fix_names_no_variable_if_the_network_plugin_has_no_mtu_variable():
     settings = {"network": {"plugin": "flannel", "encapsulation": "vxlan"}}
 
     (problem,) = judge(settings, b=Mtu(1500, 1400))
@@ -111,13 +111,13 @@ def test_fix_is_generic_for_a_plugin_without_an_mtu_variable():
     assert problem["fix"].startswith("Set the network plugin's MTU to 1350 for all hosts")
 
 
-def test_mtu_is_unknown_without_any_reply():
+def test_mtu_check_is_unknown_if_no_host_replies_to_the_udp_probes():
     assert judge(VXLAN, b=Mtu(1500, None), c=Mtu(None, None)) == [
         Unknown("mtu_path", "The MTU test received no UDP replies from b, c.")
     ]
 
 
-def test_unresponsive_target_is_ignored_if_another_replies():
+def test_mtu_check_passes_if_one_host_does_not_reply_but_another_does():
     assert judge(VXLAN, b=Mtu(1500, None), c=Mtu(1500, 1500)) == []
 
 

@@ -26,7 +26,7 @@ HUB = peer("m1", "kube_control_plane", "etcd", "k8s_cluster")
 WORKER = peer("w1", "kube_node", "k8s_cluster")
 
 
-def test_only_ports_used_between_hosts_are_read():
+def test_ports_that_no_other_host_connects_to_are_left_out_of_the_network_test():
     own = {"port": 10257, "protocol": "tcp", "on": "kube_control_plane", "from": None}
 
     ports = plan.read_ports({"ports": [ETCD, own, API]})
@@ -74,7 +74,7 @@ def test_ports_setting_must_be_a_list():
         plan.read_ports({"ports": "2380"})
 
 
-def test_groups_determine_the_ports_to_open_and_to_probe():
+def test_inventory_groups_determine_which_ports_a_host_listens_on_and_probes():
     ports = plan.read_ports({"ports": [ETCD, API, VXLAN]})
     etcd, api, vxlan = ports
 
@@ -85,19 +85,19 @@ def test_groups_determine_the_ports_to_open_and_to_probe():
     assert plan.wanted(HUB, HUB, ports) == [etcd, api, vxlan]
 
 
-def test_port_used_by_two_groups_is_opened_once():
+def test_host_listens_only_once_on_a_port_that_two_groups_connect_to():
     ports = plan.read_ports({"ports": [API, {**API, "from": "etcd"}, {**API, "protocol": "udp"}]})
 
     assert plan.offered(HUB.groups, ports) == [ports[0], ports[2]]
 
 
-def test_every_pair_of_hubs_is_tested():
+def test_every_pair_of_control_plane_and_etcd_hosts_is_tested_in_both_directions():
     assert plan.hub_pairs(["a", "b", "c"]) == [
         ("a", "b"), ("a", "c"), ("b", "a"), ("b", "c"), ("c", "a"), ("c", "b"),
     ]  # fmt: skip
 
 
-def test_workers_are_sampled_evenly():
+def test_each_worker_is_paired_with_the_same_number_of_hosts_and_the_load_is_spread_evenly():
     workers = [f"w{number}" for number in range(50)]
     hubs = ["a", "b", "c", "d", "e"]
 
@@ -121,11 +121,13 @@ def test_workers_are_sampled_evenly():
         (["v", "w"], [], [("v", "w"), ("w", "v")]),
     ],
 )
-def test_worker_pairs_of_very_small_clusters(workers, hubs, pairs):
+def test_cluster_smaller_than_the_sample_size_yields_no_duplicate_or_self_pairs(
+    workers, hubs, pairs
+):
     assert plan.worker_pairs(workers, hubs, 3) == pairs
 
 
-def test_number_of_pairs_grows_linearly_with_the_hosts():
+def test_number_of_tested_host_pairs_grows_linearly_with_the_number_of_workers():
     def work(count):
         return len(plan.worker_pairs([f"w{number}" for number in range(count)], ["a", "b", "c"], 3))
 

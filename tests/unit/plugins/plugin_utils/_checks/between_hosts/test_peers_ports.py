@@ -77,7 +77,7 @@ def test_port_blocked_for_one_source_is_reported_on_the_target():
     assert problems("b", found) == []
 
 
-def test_ports_blocked_for_all_sources_are_one_finding():
+def test_several_ports_blocked_on_one_host_are_merged_into_one_finding():
     """A firewall that drops everything is one cause, although the ports have different sources."""
     dropped = dict.fromkeys(PORTS, "timeout")
     found = measured(
@@ -104,7 +104,7 @@ def test_ports_blocked_for_all_sources_are_one_finding():
     ]
 
 
-def test_different_results_are_different_findings():
+def test_refused_unreachable_and_intercepted_connections_are_reported_as_separate_findings():
     found = measured(
         {"b>a": {ETCD: "refused", KUBELET: "unreachable", VXLAN: "open", CLIENTS: "other"}}
     )
@@ -158,7 +158,7 @@ def test_ipv4_chain_is_not_suggested_for_an_ipv6_source():
     assert problem["fix"].startswith("Allow 2380/tcp from fd00::2 to 10.1.1.1 in")
 
 
-def test_fix_summarises_many_sources_as_networks():
+def test_suggested_firewall_rule_merges_many_source_addresses_into_subnets():
     names = "abcdefg"
     found = measured(
         {f"{name}>a": {VXLAN: "timeout"} for name in names[1:]},
@@ -182,7 +182,7 @@ def test_nftables_fix_supports_ipv6_sources():
     assert "ip6 saddr '{ fd00::2 }' tcp dport '{ 2380 }' accept" in problem["fix"]
 
 
-def test_long_port_list_is_truncated():
+def test_finding_names_eight_blocked_ports_and_counts_the_rest():
     many = [Port(number, "tcp", CLUSTER, CLUSTER, "x") for number in range(1001, 1021)]
     found = measured({"b>a": dict.fromkeys(many, "timeout") | {VXLAN: "open"}})
 
@@ -191,7 +191,7 @@ def test_long_port_list_is_truncated():
     assert "TCP 1008 (x) and 12 more on this host" in problem["message"]
 
 
-def test_finding_goes_to_the_source_that_reaches_no_host():
+def test_host_that_cannot_connect_to_any_other_is_reported_instead_of_its_targets():
     blocked = {ETCD: "unreachable", VXLAN: "timeout"}
     fine = {ETCD: "open"}
     found = measured(
@@ -215,7 +215,7 @@ def test_network_partition_is_reported_on_both_hosts():
     assert [len(problems(name, found)) for name in "ab"] == [1, 1]
 
 
-def test_untestable_ports_are_unknown_or_skipped():
+def test_port_check_is_unknown_if_listening_fails_and_skipped_for_a_udp_port_in_use():
     states = {ETCD: "denied", CLIENTS: "EADDRNOTAVAIL", KUBELET: "in_use", VXLAN: "in_use"}
     found = measured({"b>a": {KUBELET: "open"}}, states=states)
 
@@ -236,7 +236,7 @@ def test_untestable_ports_are_unknown_or_skipped():
     ]
 
 
-def test_ports_are_unknown_if_no_host_probed_them():
+def test_port_check_is_unknown_if_no_other_host_probed_the_ports():
     assert list(judge("a", measured({}))) == [
         Unknown("port_blocked", "No other host could test this host's ports.")
     ]

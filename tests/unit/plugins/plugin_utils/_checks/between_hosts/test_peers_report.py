@@ -72,7 +72,7 @@ HEALTHY = {
 }
 
 
-def test_report_of_healthy_hosts():
+def test_report_of_healthy_hosts_passes_all_checks_and_includes_clock_latency_and_port_data():
     assert judged(measured()) == {
         "hosts": dict.fromkeys("abc", HEALTHY),
         "cluster": {"problems": [], "passed": ["etcd_rtt_high"], "unknown": [], "skipped": []},
@@ -91,7 +91,7 @@ def test_report_of_healthy_hosts():
     }
 
 
-def test_checks_are_unknown_for_a_host_without_an_agent():
+def test_network_checks_are_unknown_for_a_host_on_which_the_test_agent_did_not_run():
     found = judged(measured({"c": "before"}), {"d": "its connection type is local"})
 
     for name, reason in (
@@ -116,21 +116,23 @@ def test_checks_are_unknown_for_a_host_without_an_agent():
     [({"c": "before"}, {}, "6 paths between etcd members, latency could be measured on only 2"),
      ({}, {"d": "its connection type is local"}, "12 paths between etcd members, latency could be measured on only 6")],
 )  # fmt: skip
-def test_a_member_without_an_agent_leaves_etcds_timing_unknown(lost, without, counts):
+def test_etcd_latency_check_is_unknown_if_the_test_agent_did_not_run_on_one_member(
+    lost, without, counts
+):
     cluster = judged(measured(lost), without)["cluster"]
 
     assert cluster["passed"] == []
     assert cluster["unknown"] == [{"id": "etcd_rtt_high", "reason": f"Of {counts}."}]
 
 
-def test_host_lost_midway_keeps_its_earlier_results():
+def test_checks_completed_before_a_host_disconnects_still_pass_and_the_rest_are_unknown():
     found = judged(measured({"c": True}))["hosts"]["c"]
 
     assert found["passed"] == ["clock_offset", "port_blocked"]
     assert [each["id"] for each in found["unknown"]] == ["mtu_path"]
 
 
-def test_list_of_blocked_ports_is_capped(monkeypatch):
+def test_report_truncates_the_list_of_blocked_ports_but_not_the_totals(monkeypatch):
     monkeypatch.setattr(report, "_MOST_BLOCKED", 1)
     found = measured()
     found.results["a", "b"] = {ETCD: "timeout"}
@@ -146,14 +148,14 @@ def test_list_of_blocked_ports_is_capped(monkeypatch):
     }
 
 
-def test_report_works_without_settings():
+def test_etcd_latency_check_is_skipped_in_the_report_if_kubespray_settings_are_empty():
     found = judged(measured(), settings={})
 
     assert found["cluster"]["skipped"][0]["id"] == "etcd_rtt_high"
     json.dumps(found)
 
 
-def test_blocking_text_lists_only_blockers_with_their_host():
+def test_failure_message_lists_blocking_findings_by_host_and_omits_warnings():
     found = measured()
     found.results["a", "b"] = {ETCD: "refused"}
     found.clocks["c"] = [Exchange(100.0, 100.002, 103.0)]

@@ -26,7 +26,7 @@ def full(milliseconds):
     }
 
 
-def test_the_matrix_has_medians_in_milliseconds():
+def test_latency_matrix_holds_the_median_round_trip_of_each_host_pair_in_milliseconds():
     assert rtt.matrix({("a", "b"): (0.001, 0.0021234, 0.9), ("b", "a"): (0.004,)}) == {
         "a": {"b": 2.123},
         "b": {"a": 4.0},
@@ -38,7 +38,7 @@ def test_round_trip_up_to_the_heartbeat_interval_passes(milliseconds):
     assert judge(MEMBERS, full(milliseconds), SETTINGS) == []
 
 
-def test_heartbeat_shorter_than_the_round_trip_warns():
+def test_etcd_heartbeat_interval_shorter_than_the_round_trip_time_warns():
     found = full(20.0)
     found["b"]["c"] = 301.2
 
@@ -55,7 +55,7 @@ def test_heartbeat_shorter_than_the_round_trip_warns():
     }
 
 
-def test_fix_raises_an_election_timeout_that_is_too_short():
+def test_fix_suggests_a_longer_etcd_election_timeout_if_it_is_below_ten_round_trips():
     settings = {"etcd": {"heartbeat_ms": 250, "election_ms": 1000}}
 
     (problem,) = judge(MEMBERS, full(120.0), settings)
@@ -78,7 +78,9 @@ def test_fix_raises_an_election_timeout_that_is_too_short():
         (5000.0, 100, 1000, (5000, 50000)),
     ],
 )
-def test_suggested_etcd_timing_at_the_boundaries(worst, heartbeat, election, fix):
+def test_etcd_timing_is_suggested_in_50_ms_steps_only_once_latency_exceeds_the_limits(
+    worst, heartbeat, election, fix
+):
     settings = {"etcd": {"heartbeat_ms": heartbeat, "election_ms": election}}
 
     problems = judge(MEMBERS, full(worst), settings)
@@ -88,7 +90,7 @@ def test_suggested_etcd_timing_at_the_boundaries(worst, heartbeat, election, fix
     assert fixes == ([said.format(*fix)] if fix else [])
 
 
-def test_fix_suggests_closer_members_beyond_the_maximum_timeout():
+def test_fix_suggests_other_etcd_hosts_if_even_the_maximum_election_timeout_is_too_short():
     (problem,) = judge(MEMBERS, full(5001.0), SETTINGS)
 
     assert problem["fix"] == (
@@ -97,7 +99,7 @@ def test_fix_suggests_closer_members_beyond_the_maximum_timeout():
     )
 
 
-def test_unmeasured_paths_make_the_check_unknown():
+def test_etcd_latency_check_is_unknown_if_some_member_pairs_were_not_measured():
     found = full(1.0)
     del found["c"], found["a"]["c"]
 
@@ -109,7 +111,7 @@ def test_unmeasured_paths_make_the_check_unknown():
     assert len(judge(MEMBERS, {}, SETTINGS)) == 1
 
 
-def test_check_is_skipped_for_a_single_member():
+def test_etcd_latency_check_is_skipped_for_a_single_member():
     assert list(rtt.judge(["a"], {}, SETTINGS)) == [
         Skipped("etcd_rtt_high", "There are fewer than two etcd members.")
     ]

@@ -27,7 +27,7 @@ def peer(probe=None, groups=("k8s_cluster", "etcd"), addresses=None, ports=(HIGH
     )
 
 
-def test_command_runs_the_python_found_by_node_probe():
+def test_network_test_agent_is_started_with_the_python_interpreter_found_on_the_host():
     name, remote = peer({"python": {"path": "/opt/p y/python"}}).command
 
     assert name == b"n1"
@@ -44,7 +44,9 @@ def test_command_runs_the_python_found_by_node_probe():
         ((HIGH,), ("etcd",), "passwordless", False),
     ],
 )
-def test_sudo_is_used_only_for_a_privileged_port(ports, groups, status, through_sudo):
+def test_agent_runs_with_sudo_only_if_it_needs_a_privileged_port_and_sudo_is_passwordless(
+    ports, groups, status, through_sudo
+):
     found = peer({**PROBE, "sudo": {"status": status}}, groups, ports=ports)
 
     assert found.command[1].startswith(b"exec sudo -n -- ") is through_sudo
@@ -64,7 +66,9 @@ def test_sudo_is_used_only_for_a_privileged_port(ports, groups, status, through_
         ({"ip6": "fd00::1", "ipv4_stack": "true"}, None, None, None),
     ],
 )
-def test_addresses_are_chosen_from_inventory_variables(addresses, bind, address, fallback):
+def test_bind_and_target_addresses_are_taken_from_ip_access_ip_and_ansible_host(
+    addresses, bind, address, fallback
+):
     found = peer(addresses=addresses)
 
     assert (found.bind, found.address, found.fallback) == (bind, address, fallback)
@@ -81,7 +85,7 @@ def test_addresses_are_chosen_from_inventory_variables(addresses, bind, address,
         "unreachable",
     ],
 )
-def test_host_without_python_is_rejected(probe):
+def test_network_test_agent_is_unavailable_on_a_host_without_a_valid_python_path(probe):
     with pytest.raises(
         targets.AgentUnavailableError, match=r"^node_probe found no Python on the host$"
     ):
@@ -94,7 +98,7 @@ DROP = {
 }
 
 
-def test_dropping_chains_come_from_node_probe():
+def test_firewall_chains_that_may_drop_a_port_are_read_from_the_node_probe_result():
     firewall = {"closed": [DROP], "perhaps": [{**DROP, "port": 2380, "tool": "ufw"}]}
 
     assert peer({**PROBE, "host": {"firewall": firewall}}).drops == (
@@ -116,7 +120,7 @@ def test_malformed_firewall_data_is_ignored(firewall):
     assert peer({**PROBE, "host": {"firewall": firewall}}).drops == ()
 
 
-def test_memberships_map_each_host_to_its_groups():
+def test_inventory_groups_are_inverted_into_a_map_from_host_to_group_names():
     assert targets.memberships({"all": ["a", "b"], "etcd": ["a"], "empty": []}) == {
         "a": frozenset({"all", "etcd"}),
         "b": frozenset({"all"}),

@@ -24,7 +24,7 @@ def cluster(nodes: int = 3, **other: Any) -> list[Any]:
     return list(sizes.judge({**SETTINGS, **other}, nodes))
 
 
-def test_separate_and_large_enough_networks_pass() -> None:
+def test_pod_and_service_networks_pass_if_they_are_disjoint_and_large_enough() -> None:
     assert cluster(64) == []
 
 
@@ -58,7 +58,7 @@ def test_pod_network_too_small_for_the_nodes_blocks(
     ]
 
 
-def test_small_pod_network_only_warns_with_calico() -> None:
+def test_too_small_pod_network_warns_instead_of_blocking_if_the_plugin_is_calico() -> None:
     [problem] = cluster(300, plugin="calico", node_prefixes=[26])
     assert problem["severity"] == "warn"
     assert problem["message"].endswith(

@@ -32,7 +32,9 @@ OVERLAP = ["pod_network_overlap"]
         ("calico", [{**BIRD, "dst": "10.233.1.0/26"}], ["service_network_overlap"]),
     ],
 )
-def test_only_foreign_routes_count_as_an_overlap(plugin, routes, expected):
+def test_leftover_pod_route_to_a_removed_node_is_not_reported_as_a_network_overlap(
+    plugin, routes, expected
+):
     settings = {"plugin": plugin, "pods": ["10.233.64.0/18"], "services": ["10.233.0.0/18"]}
     findings = subnets.judge(
         {"n1": parse("[]", [json.dumps(routes), "[]"])}, settings, ["10.0.0.2"]

@@ -34,7 +34,7 @@ def network(
     }
 
 
-def test_networks_unused_by_any_host_pass() -> None:
+def test_pod_and_service_networks_pass_if_no_host_address_or_route_overlaps_them() -> None:
     hosts = {
         "n1": network(
             "10.0.0.1/24", ("10.0.0.0/24", None, "eth0"), ("172.17.0.0/16", None, "docker0")
@@ -90,7 +90,7 @@ def test_host_address_or_route_inside_a_cluster_network_blocks(
     assert judged(hosts, SETTINGS) == {"n1": [problem], "n2": []}
 
 
-def test_route_to_a_larger_network_is_one_warning_for_all_hosts() -> None:
+def test_route_that_contains_the_pod_network_yields_one_warning_naming_all_affected_hosts() -> None:
     route = ("10.128.0.0/9", "10.0.0.254", "eth0")
     hosts = {f"n{number}": network(f"10.0.0.{number}/24", route) for number in (1, 2)}
     found = judged(hosts, {**SETTINGS, "services": ["192.168.0.0/20"]})
@@ -170,7 +170,7 @@ def test_ipv6_overlap_names_the_ipv6_variable() -> None:
         ),
     ],
 )
-def test_missing_data_makes_the_checks_unknown(
+def test_overlap_checks_are_unknown_if_host_routes_or_cluster_networks_are_unknown(
     host: dict[str, Any] | None, settings: dict[str, Any] | None, reason: str
 ) -> None:
     assert judged({"n1": host}, settings) == {
@@ -189,7 +189,7 @@ def test_overlap_is_reported_even_if_the_route_list_is_incomplete() -> None:
     ]
 
 
-def test_malformed_network_data_is_tolerated() -> None:
+def test_malformed_interfaces_and_routes_are_skipped_and_a_real_overlap_is_still_reported() -> None:
     strange = {
         "interfaces": [
             None,

@@ -41,7 +41,9 @@ def make(*files: Path) -> None:
         file.write_text("[defaults]\n")
 
 
-def test_no_config_file_is_not_a_problem(home: Path) -> None:
+def test_missing_ansible_cfg_causes_no_finding_and_the_searched_paths_are_listed(
+    home: Path,
+) -> None:
     found = places(home, None)
     assert [(place.source, place.state) for place in found] == [
         ("current directory", "missing"),
@@ -64,7 +66,7 @@ def test_no_config_file_is_not_a_problem(home: Path) -> None:
     assert config_files.check(found, {}) == []
 
 
-def test_shadowed_home_and_system_files_are_not_a_problem(
+def test_home_and_system_ansible_cfg_shadowed_by_the_current_directory_cause_no_warning(
     home: Path,
 ) -> None:
     current = home / "work" / "ansible.cfg"
@@ -75,7 +77,7 @@ def test_shadowed_home_and_system_files_are_not_a_problem(
     assert config_files.check(found, {"the inventory a": home / "work"}) == []
 
 
-def test_report_explains_why_the_home_file_is_used(home: Path) -> None:
+def test_report_explains_why_the_ansible_cfg_in_the_home_directory_is_in_effect(home: Path) -> None:
     own = home / "home" / ".ansible.cfg"
     make(own)
     assert config_files.values(places(home, own))["why"] == (
@@ -84,7 +86,9 @@ def test_report_explains_why_the_home_file_is_used(home: Path) -> None:
 
 
 @pytest.mark.parametrize("named", ["{}/etc/ansible.cfg", "{}/etc", "{}/etc/../etc"])
-def test_file_shadowed_by_ansible_config_warns(home: Path, named: str) -> None:
+def test_ansible_cfg_in_the_current_directory_warns_if_ansible_config_points_elsewhere(
+    home: Path, named: str
+) -> None:
     chosen, current = home / "etc" / "ansible.cfg", home / "work" / "ansible.cfg"
     make(chosen, current)
     found = places(home, chosen, {"ANSIBLE_CONFIG": named.format(home)})
@@ -130,7 +134,7 @@ def test_ansible_config_pointing_to_a_missing_file_warns(home: Path) -> None:
     ]
 
 
-def test_overlong_ansible_config_path_counts_as_missing(home: Path) -> None:
+def test_overlong_path_in_ansible_config_is_reported_as_a_missing_file(home: Path) -> None:
     found = places(home, None, {"ANSIBLE_CONFIG": "n" * 5000})
     assert found[0].state == "missing"
     assert config_files.check(found, {}) == [
@@ -146,7 +150,7 @@ def test_overlong_ansible_config_path_counts_as_missing(home: Path) -> None:
     ]
 
 
-def test_file_in_a_world_writable_directory_warns(home: Path) -> None:
+def test_ansible_cfg_ignored_in_a_world_writable_directory_warns(home: Path) -> None:
     make(home / "work" / "ansible.cfg")
     (home / "work").chmod(0o777)
     found = places(home, None)
@@ -162,7 +166,9 @@ def test_file_in_a_world_writable_directory_warns(home: Path) -> None:
     ]
 
 
-def test_unused_file_beside_the_inventory_is_reported_once(home: Path) -> None:
+def test_unused_ansible_cfg_beside_both_the_inventory_and_the_playbook_is_reported_once(
+    home: Path,
+) -> None:
     beside = home / "inventory" / "ansible.cfg"
     make(beside)
     neighbours = {
@@ -180,13 +186,13 @@ def test_unused_file_beside_the_inventory_is_reported_once(home: Path) -> None:
     ]
 
 
-def test_system_file_beside_the_default_inventory_is_not_reported(home: Path) -> None:
+def test_unused_system_ansible_cfg_beside_the_default_inventory_is_not_reported(home: Path) -> None:
     make(home / "etc" / "ansible.cfg", home / "work" / "ansible.cfg")
     found = places(home, home / "work" / "ansible.cfg")
     assert config_files.check(found, {"the inventory /etc/ansible/hosts": home / "etc"}) == []
 
 
-def test_unreadable_file_is_reported(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unreadable_ansible_cfg_is_reported(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     current = home / "work" / "ansible.cfg"
     make(current)
     monkeypatch.setattr(os, "access", lambda path, _mode: path != current)
@@ -218,7 +224,9 @@ def test_fix_commands_quote_paths_with_spaces(home: Path) -> None:
     assert problem["commands"][0]["line"] == f"chmod o-w '{work}'"
 
 
-def test_file_beside_the_inventory_is_the_expected_one(home: Path) -> None:
+def test_unused_ansible_cfg_beside_the_playbook_warns_only_if_the_inventory_has_none(
+    home: Path,
+) -> None:
     inventory, current = home / "inventory" / "ansible.cfg", home / "work" / "ansible.cfg"
     playbook = home / "home" / "ansible.cfg"
     make(inventory, current, playbook)
@@ -229,7 +237,8 @@ def test_file_beside_the_inventory_is_the_expected_one(home: Path) -> None:
         return [problem["message"].partition(" is not read")[0] for problem in found]
 
     assert said(current, {}) == [f"{inventory} beside the inventory a"]
-    # If the inventory's file is in effect, no other is reported. The playbook's file is next in line.
+    # If the ansible.cfg beside the inventory is in effect, no other is reported. If it does not exist, the one beside
+    # the playbook is expected instead.
     assert said(inventory, {"ANSIBLE_CONFIG": str(inventory)}) == []
     inventory.unlink()
     assert said(current, {}) == [f"{playbook} beside the playbook b"]

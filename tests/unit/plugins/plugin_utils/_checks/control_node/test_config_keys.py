@@ -79,7 +79,9 @@ def check(
     return config_keys.check(path, config_keys.read(path), knowledge)
 
 
-def test_a_file_is_read_as_ansible_reads_it(tmp_path: Path) -> None:
+def test_ansible_cfg_parser_handles_comments_key_case_and_continuation_lines_like_ansible(
+    tmp_path: Path,
+) -> None:
     path = tmp_path / "ansible.cfg"
     path.write_text(
         "# a comment\n[defaults]\nForks = 5 ; why\nempty =\n\n[ssh_connection]\n"
@@ -182,7 +184,9 @@ def test_unknown_section_is_reported_once(tmp_path: Path, section: str, key: str
     ]
 
 
-def test_fix_only_renames_the_section_if_all_its_keys_fit(tmp_path: Path) -> None:
+def test_fix_for_a_misspelled_section_is_only_a_rename_if_all_its_keys_are_valid_there(
+    tmp_path: Path,
+) -> None:
     [problem] = check(tmp_path, "[default]\nforks = x\ntimeout = 7\n")
     assert problem["fix"] == "Rename the section to [defaults]."
 
@@ -274,7 +278,7 @@ def test_deprecated_keys_and_options_warn(tmp_path: Path) -> None:
     ]
 
 
-def test_a_key_that_moved_into_a_plugin_is_not_deprecated(tmp_path: Path) -> None:
+def test_deprecated_core_key_causes_no_warning_if_a_plugin_also_defines_it(tmp_path: Path) -> None:
     assert check(tmp_path, "[defaults]\ngoing = 1\n", [Known("defaults", "going")]) == []
 
 
@@ -308,7 +312,9 @@ def test_environment_variable_with_the_same_value_is_not_an_override(tmp_path: P
     assert overridden(tmp_path, "[defaults]\nforks = 5\n", {"ANSIBLE_FORKS": "5"}) == []
 
 
-def test_collections_path_override_is_listed_but_not_a_problem(tmp_path: Path) -> None:
+def test_overriding_collections_path_in_the_environment_is_listed_without_a_warning(
+    tmp_path: Path,
+) -> None:
     found = overridden(
         tmp_path, "[defaults]\ncollections_path = a\n", {"ANSIBLE_COLLECTIONS_PATH": "b"}
     )

@@ -33,7 +33,7 @@ def in_docs(heading: str) -> set[tuple[str, str]]:
     return set(re.findall(r"^\| `(\w+)` \| (\w+) \|", table, re.M))
 
 
-def test_every_finding_is_documented() -> None:
+def test_every_control_node_finding_is_listed_with_its_severity_in_the_reference_docs() -> None:
     # The report adds controller_unknown if these checks did not run.
     control_node = {
         row for row in in_docs("Preflight: control node") if row[0] != "controller_unknown"

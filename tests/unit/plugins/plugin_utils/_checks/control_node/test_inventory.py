@@ -58,11 +58,13 @@ def said(old, hosts, new):
         ({"kube_node": ["w1"]}, [inventory.NO_CONTROL_PLANE]),
     ],
 )
-def test_old_group_names_are_reported_if_they_leave_hosts_out(groups, mistakes):
+def test_outdated_group_name_is_reported_only_if_its_hosts_would_be_missing_from_k8s_cluster(
+    groups, mistakes
+):
     assert inventory.mistakes({**ALL, **groups}) == mistakes
 
 
-def test_inventory_without_a_control_plane_can_be_prepared():
+def test_workers_only_inventory_is_accepted_if_the_playbook_needs_no_control_plane():
     assert inventory.mistakes({"kube_node": ["w1"]}, control_plane=False) == []
     assert inventory.mistakes({"all": ["w1"]}, control_plane=False) == [inventory.NO_CONTROL_PLANE]
 

@@ -24,7 +24,7 @@ PLUGIN = """
 """
 
 
-def test_a_key_of_a_plugin_is_known_only_in_its_own_section():
+def test_ini_keys_in_plugin_documentation_are_collected_per_ansible_cfg_section():
     assert plugin_keys.documented_keys(PLUGIN) == {
         "defaults": {"remote_port"},
         "privilege_escalation": {"become"},
@@ -33,7 +33,7 @@ def test_a_key_of_a_plugin_is_known_only_in_its_own_section():
     }
 
 
-def test_facts_must_be_injected():
+def test_disabling_inject_facts_as_vars_blocks():
     key = Key("defaults", "inject_facts_as_vars", "/a/ansible.cfg")
     assert not list(run.check_injected_facts(values.Value(True, "default", key)))
     (problem,) = run.check_injected_facts(values.Value(False, "/a/ansible.cfg", key))

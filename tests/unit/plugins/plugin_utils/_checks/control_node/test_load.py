@@ -82,11 +82,13 @@ def unknown(*given: Any, **options: Any) -> dict[str, str]:
     ("hosts", "forks"),
     [(1, 5), (5, 5), (5, 10), (5, 100), (9, 5), (20, 20), (19, 10), (39, 39), (300, 20), (300, 11)],
 )
-def test_reasonable_forks_pass(hosts: int, forks: int) -> None:
+def test_forks_value_that_suits_the_host_count_and_the_control_node_passes(
+    hosts: int, forks: int
+) -> None:
     assert check([probe()] * hosts, forks) == []
 
 
-def test_empty_host_list_passes() -> None:
+def test_control_node_load_checks_report_no_problem_if_there_are_no_hosts() -> None:
     assert check([]) == []
 
 
@@ -182,7 +184,7 @@ def test_max_sessions_below_forks_warns() -> None:
     ]
 
 
-def test_as_many_sessions_as_workers_are_enough() -> None:
+def test_sshd_max_sessions_and_max_startups_equal_to_forks_pass() -> None:
     assert check([probe(sessions=10, startups=10)] * 12, 10) == []
 
 
@@ -205,7 +207,7 @@ def test_max_startups_below_forks_warns_even_with_persistent_connections() -> No
     ]
 
 
-def test_limits_of_sshd_that_only_root_may_read_are_unknown() -> None:
+def test_sshd_limit_checks_are_unknown_if_only_root_can_read_the_sshd_configuration() -> None:
     said = "The sshd limits on n1 are unknown, because only root can read them."
     probes = [probe(sessions=None), *[probe()] * 3]
     assert unknown(probes) == {"sshd_max_sessions": said, "sshd_max_startups": said}
@@ -222,13 +224,13 @@ def test_sshd_checks_are_skipped_for_other_connection_plugins() -> None:
     ]
 
 
-def test_missing_measurements_make_the_checks_unknown() -> None:
+def test_timeout_and_memory_checks_are_unknown_if_their_measurements_are_missing() -> None:
     told = unknown([{}, probe(), probe()], machine=Machine(2, 24000, None))
     assert told["timeout_short"] == "No measurements are available for n1."
     assert told["controller_memory_low"] == "The free memory of the control node is unknown."
 
 
-def test_max_sessions_matters_only_on_delegation_targets() -> None:
+def test_low_max_sessions_is_ignored_on_hosts_that_kubespray_does_not_delegate_tasks_to() -> None:
     assert check([probe(), probe(sessions=1), *[probe()] * 10], 11) == []
 
 
@@ -288,7 +290,7 @@ def test_timeout_fix_refers_to_where_the_value_was_set(origin: str, fix: str) ->
     assert [problem["fix"] for problem in check([short])] == [fix]
 
 
-def test_timeout_warning_names_affected_hosts_and_allows_for_slow_logins() -> None:
+def test_timeout_warning_names_affected_hosts_and_suggests_more_time_for_slow_ssh_logins() -> None:
     problem = check([probe(60), probe(29, connect=9), probe(10, sudo=None)])[0]
     assert problem["message"].startswith(
         "The connection timeout is 10 s (Ansible's default) for n2, n3, and 12 s for sudo. The slowest of these "
@@ -298,7 +300,7 @@ def test_timeout_warning_names_affected_hosts_and_allows_for_slow_logins() -> No
 
 
 @pytest.mark.parametrize("timeout", [30, 300, 0, None])
-def test_long_or_disabled_timeout_passes(timeout: float | None) -> None:
+def test_long_or_disabled_connection_timeout_passes(timeout: float | None) -> None:
     assert check([probe(timeout)]) == []
 
 
@@ -309,7 +311,7 @@ def test_host_without_probe_data_is_ignored(odd: object) -> None:
 
 
 @pytest.mark.parametrize("machine", [Machine(9, 24000, 1999), Machine(9, 24000, 999)])
-def test_too_little_free_memory_for_the_workers_warns(machine: Machine) -> None:
+def test_too_little_free_memory_for_the_ansible_forks_warns(machine: Machine) -> None:
     assert check([probe()] * 20, 20, machine) == [
         warn(
             "controller_memory_low",
@@ -319,7 +321,7 @@ def test_too_little_free_memory_for_the_workers_warns(machine: Machine) -> None:
     ]
 
 
-def test_open_file_limit_too_low_for_the_workers_blocks() -> None:
+def test_open_file_limit_too_low_for_the_ansible_forks_blocks() -> None:
     assert check([probe()] * 20, 20, Machine(9, 24000, None, 119)) == [
         block(
             "open_files_low",
@@ -352,12 +354,16 @@ def test_open_file_limit_too_low_for_the_workers_blocks() -> None:
         ),
     ],
 )
-def test_fix_omits_options_that_would_not_be_enough(machine: Machine, fix: str) -> None:
+def test_fix_does_not_suggest_fewer_forks_or_ulimit_if_that_would_not_solve_the_shortage(
+    machine: Machine, fix: str
+) -> None:
     assert [problem["fix"] for problem in check([probe()] * 20, 20, machine)] == [fix]
 
 
 @pytest.mark.parametrize("machine", [Machine(9, 24000, 2000, 120), Machine(9, 24000, None, None)])
-def test_sufficient_or_absent_memory_and_file_limits_pass(machine: Machine) -> None:
+def test_memory_and_open_file_limits_cause_no_warning_if_sufficient_or_unknown(
+    machine: Machine,
+) -> None:
     # Ansible never starts more workers than there are hosts.
     assert check([probe()] * 20, 35, machine) == []
 

@@ -108,7 +108,7 @@ def test_limit_without_a_fact_cache_warns() -> None:
     ("plugin", "limit", "left_out"),
     [("memory", None, ["n1"]), ("jsonfile", "n5", ["n1"]), ("memory", "all", [])],
 )
-def test_unlimited_run_or_persistent_fact_cache_passes(
+def test_fact_cache_check_passes_if_limit_excludes_no_host_or_the_cache_is_persistent(
     plugin: str, limit: str | None, left_out: list[str], tmp_path: Path
 ) -> None:
     found = list(
@@ -137,7 +137,9 @@ def test_world_writable_fact_cache_warns(plugin: str, tmp_path: Path) -> None:
     ("plugin", "folder"),
     [("redis", Path("/tmp")), ("jsonfile", Path("/no/such")), ("jsonfile", None)],
 )
-def test_fact_cache_without_a_directory_is_not_a_problem(plugin: str, folder: Path | None) -> None:
+def test_world_writable_check_reports_nothing_if_the_fact_cache_has_no_directory(
+    plugin: str, folder: Path | None
+) -> None:
     found = list(run.check_fact_cache(Value(plugin, CONFIG, CACHE), PLACE, folder, None, []))
     no_files = Skipped("fact_cache_public", "The fact cache redis does not use files.")
     assert found == ([no_files] if plugin == "redis" else [])
@@ -188,7 +190,7 @@ def test_become_password_check_is_unknown_without_sudo_data() -> None:
     ]
 
 
-def test_folders_lists_only_sources_that_exist_on_disk(
+def test_only_inventory_and_playbook_paths_that_exist_on_disk_are_searched_for_ansible_cfg(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)

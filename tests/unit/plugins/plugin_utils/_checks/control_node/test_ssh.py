@@ -30,7 +30,7 @@ def value(given: object, origin: str = "default", key: str = "ssh_args") -> Valu
 
 
 PERSIST = "-o ControlMaster=auto -o ControlPersist=60s"
-# Ansible's own defaults.
+# The default SSH settings of Ansible.
 DEFAULT = ssh.Ssh(
     value("-C -o ControlMaster=auto -o ControlPersist=60s"),
     value("", key="ssh_common_args"),
@@ -52,7 +52,7 @@ def check(
     return ssh.check(settings, listed, lambda name: role_default and name.endswith("common_args"))
 
 
-def test_ansible_defaults_pass() -> None:
+def test_default_ssh_settings_of_ansible_cause_no_finding() -> None:
     assert check() == []
 
 
@@ -66,7 +66,9 @@ def test_ansible_defaults_pass() -> None:
         ("-o 'unclosed", {}),
     ],
 )
-def test_ssh_options_are_parsed(arguments: str, options: dict[str, str]) -> None:
+def test_dash_o_options_in_ssh_arguments_are_parsed_into_a_map_with_lowercase_keys(
+    arguments: str, options: dict[str, str]
+) -> None:
     assert ssh_options(arguments) == options
 
 
@@ -114,7 +116,7 @@ def long_path(origin: str, path: str, fix: str) -> Problem:
     )
 
 
-def test_control_path_dir_blocks_one_character_above_the_limit() -> None:
+def test_control_path_dir_one_character_above_the_socket_path_limit_blocks() -> None:
     fits = "/" + "d" * 78
     assert check(control_path_dir=value(fits, "default", key="control_path_dir")) == []
     assert check(
@@ -129,7 +131,7 @@ def test_control_path_dir_blocks_one_character_above_the_limit() -> None:
     ]
 
 
-def test_fix_does_not_suggest_a_home_directory_that_is_too_long(
+def test_control_path_fix_does_not_suggest_the_home_directory_if_its_path_is_too_long(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("HOME", "/" + "h" * 100)
@@ -150,7 +152,7 @@ HOSTS = [
 ]
 
 
-def test_control_path_is_measured_for_the_longest_host_name() -> None:
+def test_control_path_length_is_checked_with_the_longest_host_name_substituted() -> None:
     path = "/home/me/.ansible/cp/ansible-server@a-very-long-name-of-a-host.in.a.long.domain.example.org:2222"
     given = value("%(directory)s/ansible-%%r@%%h:%%p", "/x/k.cfg", "control_path")
     fix = f"Remove control_path {IN_FILE}, so that Ansible uses a short hash as the socket name."
@@ -158,7 +160,7 @@ def test_control_path_is_measured_for_the_longest_host_name() -> None:
     assert check(HOSTS[:1], control_path=given) == []
 
 
-def test_control_path_in_ssh_arguments_is_checked() -> None:
+def test_overlong_control_path_option_in_ssh_args_or_ssh_extra_args_blocks() -> None:
     arguments = (
         "-o ControlMaster=auto -o ControlPersist=1h -o ControlPath=/run/" + "d" * 50 + "/%C%%"
     )
@@ -205,7 +207,7 @@ def test_ssh_common_args_overridden_by_kubespray_roles_warn(origin: str, said: s
     assert check(role_default=False, ssh_common_args=given) == []
 
 
-def test_common_args_check_is_unknown_if_roles_cannot_be_read() -> None:
+def test_ssh_common_args_check_is_unknown_if_the_kubespray_roles_cannot_be_read() -> None:
     def unreadable(_name: str) -> bool:
         raise KubesprayError("Cannot read x.")
 
@@ -243,7 +245,7 @@ def test_disabled_host_key_checking_warns(changed: dict[str, Any], found: str) -
     ]
 
 
-def test_every_setting_that_disables_host_key_checking_is_named() -> None:
+def test_warning_names_every_setting_that_disables_host_key_checking() -> None:
     [problem] = check(
         role_default=False,
         host_key_checking=value(False, "env: ANSIBLE_HOST_KEY_CHECKING"),
@@ -259,7 +261,7 @@ def test_every_setting_that_disables_host_key_checking_is_named() -> None:
     assert problem["fix"].endswith(", then remove the settings.")
 
 
-def test_first_value_of_an_ssh_option_wins() -> None:
+def test_strict_host_key_checking_no_is_ignored_if_an_earlier_ssh_option_sets_yes() -> None:
     asks = value(f"{PERSIST} -o StrictHostKeyChecking=yes")
     never = value("-o StrictHostKeyChecking=no", key="ssh_extra_args")
     assert check(ssh_args=asks, ssh_extra_args=never) == []

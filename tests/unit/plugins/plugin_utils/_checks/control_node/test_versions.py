@@ -37,7 +37,7 @@ PYTEST = importlib.metadata.version("pytest")
 
 @pytest.fixture(autouse=True)
 def supported(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Make the running Python count as supported, whichever ansible-core is installed."""
+    """Treat the running Python as supported, whichever ansible-core is installed."""
     this = ".".join(platform.python_version_tuple()[:2])
     monkeypatch.setattr(versions, "supported_pythons", lambda: [this])
 
@@ -63,7 +63,9 @@ def manifest(path: Path, dependencies: dict[str, str]) -> None:
     (path / "MANIFEST.json").write_text(json.dumps({"collection_info": info}))
 
 
-def test_matching_versions_pass(installed: Path) -> None:
+def test_ansible_core_libraries_and_collections_that_meet_kubespray_requirements_pass(
+    installed: Path,
+) -> None:
     manifest(installed, {"c.old": ">=1.0.0,<2.0.0"})
     assert versions.check(installed, "2.18.19") == (
         {
@@ -80,7 +82,7 @@ def test_matching_versions_pass(installed: Path) -> None:
 
 
 @pytest.mark.usefixtures("tested_core")
-def test_preflight_may_run_without_kubespray() -> None:
+def test_missing_kubespray_only_warns_and_makes_the_version_checks_unknown() -> None:
     values, findings = versions.check(None, "2.21.0")
     assert values["kubespray"] is None
     assert findings == [
@@ -97,7 +99,7 @@ def test_preflight_may_run_without_kubespray() -> None:
 
 
 @pytest.mark.usefixtures("tested_core")
-def test_a_broken_kubespray_blocks(installed: Path) -> None:
+def test_kubespray_installation_without_a_version_in_its_manifest_blocks(installed: Path) -> None:
     (installed / "MANIFEST.json").write_text("{}")
     values, findings = versions.check(installed, "2.18.0")
     assert values["kubespray"] is None
@@ -191,7 +193,9 @@ def test_missing_collection_blocks_and_wrong_version_warns(installed: Path) -> N
     ("wanted", "fits"),
     [("*", True), ("1.5.0", True), ("1.5", True), ("1.6.0", False), (">=1,!=1.5.0", False)],
 )
-def test_version_ranges_use_ansible_galaxy_syntax(installed: Path, wanted: str, fits: bool) -> None:
+def test_collection_version_ranges_are_interpreted_as_ansible_galaxy_does(
+    installed: Path, wanted: str, fits: bool
+) -> None:
     manifest(installed, {"c.old": wanted})
     assert (versions.check(installed, "2.18.0")[1] == []) is fits
 
@@ -205,7 +209,9 @@ def test_invalid_version_range_is_reported(installed: Path) -> None:
     )
 
 
-def test_collection_without_a_version_passes(installed: Path) -> None:
+def test_installed_collection_that_declares_no_version_passes_the_version_check(
+    installed: Path,
+) -> None:
     (installed / "old" / "galaxy.yml").write_text("{}\n")
     manifest(installed, {"c.old": ">=2.5.0"})
     assert versions.check(installed, "2.18.0")[1] == []

@@ -108,7 +108,9 @@ def test_expired_certificates_block_and_expiring_ones_warn(cluster):
 
 
 @pytest.mark.parametrize(("path", "fix"), CERTIFICATES.items())
-def test_expired_certificate_has_a_matching_fix_and_kubelet_crt_only_warns(cluster, path, fix):
+def test_each_expired_certificate_gets_a_fix_for_its_type_and_all_but_kubelet_crt_block(
+    cluster, path, fix
+):
     cluster.found["n1"]["certificates"]["first"] = [{"path": path, "not_after": int(NOW) - DAY}]
 
     found: list[tuple[str, Any]] = list(certificates.judge(cluster))
@@ -242,7 +244,7 @@ def shapes(value, path=()):
         yield from shapes(value[key], (*path, key))
 
 
-def test_any_probe_result_is_evaluated_or_rejected():
+def test_corrupted_probe_result_is_either_rejected_or_evaluated_without_an_exception():
     """Replace each part of a probe result with other values in turn: none may raise an exception."""
     good = probe("n1")
     assert shape.fits(good, shape.PROBE)
@@ -266,7 +268,7 @@ def test_any_probe_result_is_evaluated_or_rejected():
     assert refused > 500
 
 
-def test_module_output_matches_the_expected_shape(tmp_path):
+def test_real_output_of_the_cluster_probe_matches_the_schema_that_verify_expects(tmp_path):
     missing = str(tmp_path / "none")
     found = collect(
         Wanted(
@@ -307,7 +309,7 @@ GROUPS = {
 }
 
 
-def test_gather_builds_the_cluster_from_registered_results():
+def test_inventory_and_probe_results_are_split_into_probed_and_failed_hosts():
     cluster, lost = gather.gather(
         GROUPS,
         HOSTVARS,
@@ -339,7 +341,7 @@ def test_gather_builds_the_cluster_from_registered_results():
     assert gather.api_server(cluster) == {"host": "n1", "address": "192.0.2.1"}
 
 
-def test_host_outside_the_limit_is_unknown_rather_than_a_problem():
+def test_host_excluded_by_limit_is_marked_as_not_checked_instead_of_failed():
     cluster, lost = gather.gather(
         GROUPS, HOSTVARS, {"n1": probe("n1"), "n2": probe("n2")}, ["n3"], {}, NOW, NOW
     )
@@ -348,7 +350,7 @@ def test_host_outside_the_limit_is_unknown_rather_than_a_problem():
     assert cluster.unseen == {"n3": "the host was left out of this run (--limit)."}
 
 
-def test_failed_module_or_malformed_result_is_probe_failed():
+def test_module_failure_or_malformed_probe_result_is_reported_as_probe_failed():
     results = {
         "n1": {
             "failed": True,

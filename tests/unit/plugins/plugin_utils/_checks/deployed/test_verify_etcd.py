@@ -77,7 +77,7 @@ def test_one_stopped_member_blocks_although_kubespray_accepts_it(cluster):
     ]
 
 
-def test_two_stopped_members_of_three_lose_quorum(cluster):
+def test_two_stopped_members_of_three_are_reported_as_lost_quorum(cluster):
     stop(cluster, "n2")
     stop(cluster, "n3")
     last = cluster.found["n1"]["etcd"]
@@ -111,7 +111,7 @@ def test_two_stopped_members_of_three_lose_quorum(cluster):
     ) in found
 
 
-def test_member_on_an_unreachable_host_is_reported_through_its_peers(cluster):
+def test_stopped_member_on_an_unreachable_host_is_detected_from_the_other_members(cluster):
     stop(cluster, "n2")
     lose(cluster, "n2")
 
@@ -135,7 +135,7 @@ def test_member_on_an_unreachable_host_is_reported_through_its_peers(cluster):
     ]
 
 
-def test_member_is_healthy_if_only_ansible_cannot_reach_its_host(cluster):
+def test_member_is_not_reported_unhealthy_if_its_peers_reach_it_but_ansible_cannot(cluster):
     lose(cluster, "n2")
 
     # The other members confirm the membership and health of n2, so those checks pass.
@@ -310,7 +310,7 @@ def test_member_unreachable_from_its_peers_blocks(cluster):
     ]
 
 
-def test_learner_is_reported(cluster):
+def test_etcd_learner_is_reported_as_a_member_without_a_vote(cluster):
     for host in ("n1", "n2", "n3"):
         cluster.found[host]["etcd"]["members"][1]["learner"] = True
 
@@ -409,8 +409,8 @@ def test_alarm_of_a_member_outside_the_inventory_is_reported_once(cluster, error
     assert (place, found["id"], found["message"]) == ("n1", "etcd_alarm", message)
 
 
-def test_responding_foreign_member_counts_towards_quorum(cluster):
-    """Of four members, one is foreign but responds and one never started: three respond, not two."""
+def test_responding_member_outside_the_inventory_is_included_in_the_quorum_count(cluster):
+    """Of four members, one is outside the inventory but responds, and one never started: three respond."""
     stranger = {
         **member("n3"),
         "id": "ffff",
@@ -477,17 +477,17 @@ def test_fix_for_a_stopped_member_depends_on_its_service_state(cluster, service,
     assert (found["id"], found["fix"]) == ("etcd_member_unhealthy", fix)
 
 
-def test_control_plane_hosts_are_the_etcd_hosts_without_an_etcd_group(cluster):
+def test_etcd_is_expected_on_the_control_plane_hosts_if_the_inventory_has_no_etcd_group(cluster):
     for name, host in cluster.hosts.items():
         cluster.hosts[name] = type(host)(name, host.groups - {"etcd"}, host.variables)
 
     assert cluster.etcd == ["n1"]
-    # The other two members then count as foreign.
+    # The members on n2 and n3 are then reported as outside the inventory's etcd group.
     ((place, found),) = judged(cluster)
     assert (place, found["id"]) == (CLUSTER, "etcd_member_foreign")
 
 
-def test_invalid_etcd_member_names_are_dropped(cluster):
+def test_etcd_member_name_that_is_empty_or_a_jinja_template_is_discarded(cluster):
     """The name becomes an inventory variable, and Ansible would evaluate a template in it on the control node."""
     for part in cluster.found.values():
         part["etcd"]["members"][1]["name"] = "{{ lookup('pipe', 'evil') }}"

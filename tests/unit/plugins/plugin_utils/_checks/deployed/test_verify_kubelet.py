@@ -24,7 +24,9 @@ def judged(judge, cluster) -> list[tuple[str, Any]]:
 
 
 @pytest.mark.parametrize("judge", [kubelet, clock, registries])
-def test_healthy_hosts_pass_and_an_unreachable_host_is_unknown(cluster, judge):
+def test_kubelet_clock_and_registry_checks_pass_if_healthy_and_are_unknown_if_unreachable(
+    cluster, judge
+):
     assert judged(judge, cluster) == []
     lose(cluster, "n3")
     assert judged(judge, cluster) == [
@@ -201,7 +203,9 @@ def test_reregistered_node_with_pods_outside_its_pod_cidr_blocks(cluster):
         (["what"], ["10.233.62.1/24"]),
     ],
 )
-def test_missing_or_incomparable_pod_ranges_are_not_reported(cluster, ranges, bridges):
+def test_pod_cidr_mismatch_is_not_reported_if_the_cidr_or_bridge_is_missing_or_incomparable(
+    cluster, ranges, bridges
+):
     cluster.found["n1"]["kubernetes"]["nodes"][1]["pod_ranges"] = ranges
     cluster.found["n2"]["kubelet"]["ranges"] = [
         {"name": "cni0", "address": address} for address in bridges
@@ -239,7 +243,9 @@ def test_reregistered_node_without_flannel_annotations_blocks(cluster):
 
 
 @pytest.mark.parametrize("in_flannel", [["n1", "n2"], []], ids=["in it", "another plugin"])
-def test_flannel_subnet_file_alone_is_not_a_problem(cluster, in_flannel):
+def test_flannel_subnet_env_passes_if_the_node_is_annotated_or_no_node_uses_flannel(
+    cluster, in_flannel
+):
     assert judged(kubelet, with_flannel(cluster, *in_flannel)) == []
 
 
@@ -256,7 +262,7 @@ def test_clock_ten_minutes_off_blocks(cluster):
     assert judged(clock, cluster)[0][1]["severity"] == "block"
 
 
-def test_wrong_control_node_clock_is_not_blamed_on_the_hosts(cluster):
+def test_no_host_is_reported_if_only_the_control_node_clock_is_wrong(cluster):
     assert off(cluster, n1=-600, n2=-600, n3=-600) == []
 
 
@@ -268,7 +274,7 @@ def test_single_host_is_compared_with_the_control_node_clock(cluster):
     ]
 
 
-def test_duration_of_the_run_does_not_count_as_clock_offset(cluster):
+def test_time_spent_probing_the_hosts_is_not_mistaken_for_a_clock_offset(cluster):
     slow = type(cluster)(
         cluster.hosts, cluster.found, cluster.unseen, NOW - 700, NOW, cluster.thresholds
     )
