@@ -23,14 +23,18 @@ TASK = {
 
 
 @pytest.mark.parametrize("given", ["settings", {"a": 1}])
-def test_result_is_given_by_name_or_as_a_dictionary(given: object) -> None:
+def test_task_result_can_be_passed_as_a_registered_variable_name_or_a_dictionary(
+    given: object,
+) -> None:
     assert result(given, VARIABLES) == {"a": 1}
 
 
 @pytest.mark.parametrize(
     ("given", "shown"), [("none", "'none'"), ("text", "'text'"), (3, "3"), (None, "nothing")]
 )
-def test_value_that_is_not_a_result_is_rejected(given: object, shown: str) -> None:
+def test_value_that_is_neither_a_dictionary_nor_a_registered_variable_is_rejected(
+    given: object, shown: str
+) -> None:
     with pytest.raises(RegisteredError) as raised:
         result(given, VARIABLES)
 
@@ -39,18 +43,18 @@ def test_value_that_is_not_a_result_is_rejected(given: object, shown: str) -> No
     )
 
 
-def test_variable_name_is_looked_up_on_every_host_of_the_play() -> None:
+def test_registered_variable_is_looked_up_on_every_host_of_the_play() -> None:
     assert list(of_hosts("probe", TASK).items()) == [("n3", 3), ("n2", None), ("n1", 1)]
 
 
-def test_dotted_name_reads_all_host_results_from_one_variable() -> None:
+def test_dotted_variable_name_selects_a_nested_dictionary_of_per_host_results() -> None:
     known = {**TASK, "parts": {"probes": {"n1": 1, "gone": 2, "n3": 3}}}
     assert list(of_hosts("parts.probes", known).items()) == [("n3", 3), ("n1", 1)]
     with pytest.raises(RegisteredError):
         of_hosts("parts.others", known)
 
 
-def test_name_that_no_host_defines_is_rejected() -> None:
+def test_variable_name_that_no_host_defines_is_rejected() -> None:
     with pytest.raises(RegisteredError) as raised:
         of_hosts("prob", TASK)
 
@@ -60,7 +64,7 @@ def test_name_that_no_host_defines_is_rejected() -> None:
     )
 
 
-def test_dictionary_of_host_results_is_copied() -> None:
+def test_per_host_results_passed_as_a_dictionary_are_returned_as_a_copy() -> None:
     given: dict[str, object] = {"other": {}}
 
     assert of_hosts(given, TASK) == given

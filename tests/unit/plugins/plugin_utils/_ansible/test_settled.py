@@ -34,13 +34,15 @@ class Lazy(dict[str, str]):
         return super().__getitem__(name)
 
 
-def test_variable_with_an_undefined_value_counts_as_unset() -> None:
+def test_host_variable_that_references_an_undefined_fact_is_treated_as_unset() -> None:
     found = Settled(Lazy(ip="{{ ansible_default_ipv4.address }}", ansible_host="a.example"))
     assert (found.get("ip"), found.get("ip6"), found["ansible_host"]) == (None, None, "a.example")
     assert "ip" not in found
 
 
-def test_actions_succeed_before_facts_are_gathered(tmp_path: Path) -> None:
+def test_action_plugins_succeed_if_ip_references_a_fact_that_is_not_gathered_yet(
+    tmp_path: Path,
+) -> None:
     ip = "ip='{{ ansible_default_ipv4.address }}'"
     (tmp_path / "hosts").write_text(
         f"[kube_control_plane]\na {ip}\n[etcd]\na\n[kube_node]\nb {ip}\n"

@@ -31,7 +31,7 @@ def no_ci(monkeypatch):
     monkeypatch.delenv("CI", raising=False)
 
 
-def test_answer_is_echoed_without_control_characters():
+def test_prompt_answer_is_echoed_with_control_characters_replaced():
     display = Display(b" ab\x1b[2J \xff ", b"")
     assert terminal.ask(display, "Who?") == "ab\x1b[2J \ufffd"
     assert display.shown == ["> ab?[2J \ufffd"]
@@ -48,7 +48,7 @@ def test_prompt_returns_none_without_a_terminal_or_in_ci(monkeypatch):
     assert display.asked == []
 
 
-def test_ctrl_c_raises_stopped_error():
+def test_ctrl_c_at_a_prompt_raises_stopped_error():
     with pytest.raises(terminal.StoppedError):
         terminal.ask(Display(AnsiblePromptInterrupt("x")), "Who?")
 

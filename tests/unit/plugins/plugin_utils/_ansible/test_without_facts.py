@@ -82,7 +82,7 @@ def test_facts_do_not_override_task_variables(hostvars: Any, tmp_path: Path) -> 
     assert variables["ip"] == FACTS["ip"]
 
 
-def test_foreign_lists_the_ignored_facts(hostvars: Any) -> None:
+def test_facts_that_could_shadow_inventory_variables_are_listed_per_host(hostvars: Any) -> None:
     for seen in (hostvars, without_facts.of_hosts(hostvars)):
         assert without_facts.foreign(seen, "n1") == [
             "access_ip", "inventory_dir", "ip", "k8n_checks",
@@ -90,7 +90,7 @@ def test_foreign_lists_the_ignored_facts(hostvars: Any) -> None:
     assert without_facts.foreign(hostvars, "n2") == []
 
 
-def test_plain_dictionaries_are_passed_through() -> None:
+def test_variables_in_a_plain_dictionary_are_returned_unchanged() -> None:
     plain = {"n1": {"ip": "10.1.1.1"}}
 
     assert without_facts.of_hosts(plain) is plain

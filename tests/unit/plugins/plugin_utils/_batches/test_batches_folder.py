@@ -60,7 +60,9 @@ def ran(
     files.write(model.build(probes, {"a": ["sudo"]}, known=known, run=run), folder / str(number))
 
 
-def test_host_lists_and_run_script_are_written(folder: Path) -> None:
+def test_batches_directory_gets_a_host_list_per_batch_and_a_private_run_script(
+    folder: Path,
+) -> None:
     assert (folder / "2" / "hosts").read_text() == "c\nd\n"
     assert stat.S_IMODE(folder.stat().st_mode) == 0o700
     assert stat.S_IMODE((folder / "run.sh").stat().st_mode) == 0o700
@@ -78,7 +80,7 @@ def test_host_lists_and_run_script_are_written(folder: Path) -> None:
     )
 
 
-def test_script_for_a_disruptive_playbook_stops_at_the_first_failure(tmp_path: Path) -> None:
+def test_run_script_for_a_custom_playbook_stops_at_the_first_failed_batch(tmp_path: Path) -> None:
     batches.write(tmp_path, [["a"], ["b"]], "reboot.yml", [], {})
     assert (tmp_path / "run.sh").read_text().splitlines()[-2:] == [
         f'ansible-playbook "$@" reboot.yml --limit @{tmp_path}/{number}/hosts || exit'
@@ -94,7 +96,7 @@ def test_script_for_a_disruptive_playbook_stops_at_the_first_failure(tmp_path: P
         ("k8n.cluster.prepare", False),
     ],
 )
-def test_kubespray_gets_the_facts_of_all_hosts_first(
+def test_run_script_gathers_facts_of_all_hosts_before_kubespray_batches(
     tmp_path: Path, playbook: str, with_facts: bool
 ) -> None:
     batches.write(tmp_path, [["a"]], playbook, ["/i"], {"CACHE": "here"}, before_batches(playbook))
@@ -110,7 +112,7 @@ def test_kubespray_gets_the_facts_of_all_hosts_first(
         assert (before, first) == ("export CACHE=here", [])
 
 
-def test_merged_reports_equal_a_single_run(folder: Path) -> None:
+def test_merged_preflight_batch_reports_equal_the_report_of_a_single_run(folder: Path) -> None:
     ran(folder, 1, "ab", 10, TWIN, OTHER)
     ran(folder, 2, "cd", 9, TWIN)
 
@@ -120,7 +122,7 @@ def test_merged_reports_equal_a_single_run(folder: Path) -> None:
     assert document(model.build(found.results["probes"], {})) == document(model.build(PROBES, {}))
 
 
-def test_missing_or_old_batch_is_reported(folder: Path) -> None:
+def test_merge_reports_hosts_without_results_and_batches_that_ran_hours_ago(folder: Path) -> None:
     commands = [each["command"] for each in json.loads((folder / "batches.json").read_text())["batches"]]  # fmt: skip
     assert commands[0][:4] == ["ansible-playbook", "-i", "/i", "k8n.cluster.preflight"]
     ran(folder, 1, "a", 2)
@@ -139,7 +141,7 @@ def test_missing_or_old_batch_is_reported(folder: Path) -> None:
     assert old.startswith(f"Batch 1 ran 7 h ago, and its hosts may have changed since.{run} @")
 
 
-def test_report_for_the_same_name_at_another_address_is_ignored(folder: Path) -> None:
+def test_merge_ignores_a_host_result_whose_address_differs_from_the_inventory(folder: Path) -> None:
     ran(folder, 1, "ab", 9, address="10.0.0.1")
     ran(folder, 2, "cd", 9, address="10.0.0.2")
     found = batches.read(folder, {"a": "10.0.0.1", "b": "", "c": "10.0.0.2", "d": "10.9.0.2"}, NOW)
@@ -153,7 +155,7 @@ def test_report_for_the_same_name_at_another_address_is_ignored(folder: Path) ->
     )
 
 
-def test_failed_run_removes_the_earlier_report(folder: Path) -> None:
+def test_failed_batch_leaves_no_report_from_an_earlier_run(folder: Path) -> None:
     ran(folder, 1, "ab", 9)
     program = folder / "ansible-playbook"
     program.write_text("#!/bin/sh\nexit 4\n")
@@ -165,7 +167,7 @@ def test_failed_run_removes_the_earlier_report(folder: Path) -> None:
 
 
 @pytest.mark.parametrize("shell", ["sh", "bash"])
-def test_ctrl_c_stops_all_batches(folder: Path, shell: str) -> None:
+def test_ctrl_c_stops_the_run_script_before_the_next_batch(folder: Path, shell: str) -> None:
     """Ansible handles SIGINT and exits by itself, so bash would continue with the next batch."""
     program = folder / "ansible-playbook"
     program.write_text(
@@ -182,7 +184,7 @@ def test_ctrl_c_stops_all_batches(folder: Path, shell: str) -> None:
     assert (folder / "runs").read_text() == "run\n"
 
 
-def test_a_host_that_has_left_the_inventory_is_left_out(folder: Path) -> None:
+def test_merge_omits_a_host_that_was_removed_from_the_inventory(folder: Path) -> None:
     ran(folder, 1, "ab", 9)
     ran(folder, 2, "cd", 9)
     found = batches.read(folder, dict.fromkeys("abc", ""), NOW)
@@ -198,7 +200,7 @@ def test_a_host_that_has_left_the_inventory_is_left_out(folder: Path) -> None:
         ('{"version": 2}', "format version 2"),
     ],
 )
-def test_an_unreadable_plan_is_reported_and_not_replaced(tmp_path, text, cause):
+def test_unreadable_batches_json_is_reported_and_not_overwritten(tmp_path, text, cause):
     (tmp_path / "batches.json").write_text(text)
     with pytest.raises(MistakesError, match=cause):
         batches.read(tmp_path, HOSTS, NOW)
@@ -207,7 +209,7 @@ def test_an_unreadable_plan_is_reported_and_not_replaced(tmp_path, text, cause):
     assert {path.name: path.read_text() for path in tmp_path.iterdir()} == {"batches.json": text}
 
 
-def test_a_plan_without_a_version_loads(folder):
+def test_batches_json_without_a_format_version_still_loads(folder):
     expected = batches.plan_in(folder)
     data = json.loads((folder / "batches.json").read_text())
     del data["version"]
@@ -215,14 +217,14 @@ def test_a_plan_without_a_version_loads(folder):
     assert batches.plan_in(folder) == expected
 
 
-def test_answers_in_a_newer_format_stop_the_merge(verified):
+def test_merge_fails_if_a_batch_result_file_has_a_newer_format_version(verified):
     asked(verified, 1, {"a": ASKED, "b": ASKED}, 30)
     (verified / "2" / "answers.json").write_text('{"version": 2}')
     with pytest.raises(MistakesError, match="format version 2"):
         batches.read(verified, HOSTS, NOW)
 
 
-def test_missing_plan_is_reported(tmp_path: Path) -> None:
+def test_merge_fails_with_instructions_if_batches_json_is_missing(tmp_path: Path) -> None:
     why = "No such file or directory"
     with pytest.raises(MistakesError) as raised:
         batches.read(tmp_path, HOSTS, NOW)
@@ -245,7 +247,7 @@ HEAD = f'{{"schema_version": {SCHEMA_VERSION}, "started": "2026-12-19T09:30:00Z"
         "[" * 100_000,
     ],
 )
-def test_invalid_report_counts_as_missing(folder: Path, text: str) -> None:
+def test_merge_treats_a_malformed_preflight_report_as_missing(folder: Path, text: str) -> None:
     (folder / "1" / "preflight.json").write_text(text)
     with pytest.raises(MistakesError) as raised:
         batches.read(folder, HOSTS, NOW)
@@ -255,7 +257,7 @@ def test_invalid_report_counts_as_missing(folder: Path, text: str) -> None:
 
 
 ASKED = {"clock": 1_000, "kubelet": None}
-# Includes the keys that Ansible adds. In later releases, `exception` is an object.
+# Includes the keys that Ansible adds. In newer ansible-core releases, `exception` is an object.
 LOST = {"unreachable": True, "msg": "No route to host", "invocation": {}, "exception": object()}
 
 
@@ -277,7 +279,7 @@ def asked(folder: Path, number: int, hosts: dict[str, object], minute: int) -> N
     (folder / str(number) / "answers.json").write_text(text)
 
 
-def test_merged_answers_equal_a_single_run(verified: Path) -> None:
+def test_verify_results_of_all_batches_are_merged_with_host_clocks_aligned(verified: Path) -> None:
     asked(verified, 1, {"a": ASKED, "b": LOST}, 14)
     asked(verified, 2, {"c": {**ASKED, "clock": "x"}}, 39)
 
@@ -299,7 +301,7 @@ def test_merged_answers_equal_a_single_run(verified: Path) -> None:
     )  # fmt: skip
 
 
-def test_end_time_of_a_remote_batch_is_the_arrival_of_its_answers(verified: Path) -> None:
+def test_batch_end_time_is_when_its_results_arrive_on_the_control_node(verified: Path) -> None:
     """Otherwise an error in the runner's clock would shift the clocks of all its hosts."""
     path = verified / "1" / "answers.json"
     asked(verified, 1, {"a": ASKED, "b": ASKED}, 5)
@@ -310,7 +312,7 @@ def test_end_time_of_a_remote_batch_is_the_arrival_of_its_answers(verified: Path
     assert answers.arrived(b"{", NOW) == b"{"
 
 
-def test_absurd_batch_duration_is_capped_at_one_day(verified: Path) -> None:
+def test_batch_duration_in_a_result_file_is_capped_at_one_day(verified: Path) -> None:
     asked(verified, 1, {"a": ASKED, "b": ASKED}, 5)
     path = verified / "1" / "answers.json"
     data = {
@@ -337,7 +339,7 @@ def test_absurd_batch_duration_is_capped_at_one_day(verified: Path) -> None:
         '"", "results": {"probes": 1, "states": {}}}}}',
     ],
 )  # fmt: skip
-def test_invalid_answers_count_as_missing(verified: Path, text: str) -> None:
+def test_merge_treats_a_malformed_verify_result_file_as_missing(verified: Path, text: str) -> None:
     asked(verified, 1, {"a": ASKED, "b": ASKED}, 30)
     (verified / "2" / "answers.json").write_text(text)
     found = batches.read(verified, {**dict.fromkeys("abc", ""), "new": ""}, NOW)
@@ -373,7 +375,7 @@ def test_audit_batches_share_a_fact_cache(tmp_path: Path) -> None:
     assert batches.shared_facts(batches.VERIFY, folder) == {}
 
 
-def test_results_of_other_playbooks_cannot_be_merged(tmp_path: Path) -> None:
+def test_merge_rejects_playbooks_other_than_preflight_verify_and_audit(tmp_path: Path) -> None:
     batches.write(tmp_path, [["a"]], "reboot.yml", [], {})
     with pytest.raises(MistakesError) as raised:
         batches.read(tmp_path, HOSTS, NOW)

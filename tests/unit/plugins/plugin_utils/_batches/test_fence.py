@@ -55,7 +55,7 @@ def host(tmp_path, monkeypatch):
         each.revoke()
 
 
-def test_commands_pass_unchanged_until_the_token_is_revoked(host):
+def test_ssh_commands_run_unchanged_until_the_fencing_token_is_revoked(host):
     token, other = host.granted(), host.granted(number=2)
     command = "printf %s \"it's\" '$x \\'\ncat; exit 7"
     assert host.run(token, command, "input") == ("it's$x \\input", 7)
@@ -67,7 +67,7 @@ def test_commands_pass_unchanged_until_the_token_is_revoked(host):
     assert os.listdir(host.tokens) == [other.token]
 
 
-def test_running_command_blocks_the_retry_and_the_next_run(host):
+def test_command_still_running_on_a_host_blocks_the_batch_retry_and_the_next_run(host):
     token = host.granted()
     with host.start(token, "w1", "echo started; cat") as process:
         process.stdout.readline()
@@ -78,7 +78,7 @@ def test_running_command_blocks_the_retry_and_the_next_run(host):
 
 
 @pytest.mark.parametrize(("name", "blocks"), [("async_wrapper.py", True), ("daemon", False)])
-def test_an_async_task_blocks_and_a_daemon_does_not(host, name, blocks):
+def test_fencing_a_host_is_blocked_by_a_running_async_task_but_not_by_a_daemon(host, name, blocks):
     token = host.granted()
     command = f"exec 3<&0; sh -c 'echo; read x <&3' ansible-tmp-1.5-{os.getpid()}-7/{name} &"
     with host.start(token, "w1", command) as process:
@@ -87,7 +87,7 @@ def test_an_async_task_blocks_and_a_daemon_does_not(host, name, blocks):
         assert bool(token.revoke()) == blocks
 
 
-def test_a_dead_connection_is_closed(host, monkeypatch):
+def test_revoking_a_fencing_token_closes_only_the_ssh_sessions_that_use_it(host, monkeypatch):
     monkeypatch.setattr(fence, "HANG_UP_SECONDS", 0)
     (host.home / "sshd-mock").symlink_to("/bin/sh")
     (host.home / "ssh").write_text('#!/bin/sh\nexec sshd-mock -c "$2; true"\n')
@@ -101,13 +101,13 @@ def test_a_dead_connection_is_closed(host, monkeypatch):
     assert alive.returncode == 0
 
 
-def test_a_new_run_fences_the_batches_of_an_earlier_one(host):
+def test_new_run_invalidates_the_fencing_tokens_of_an_earlier_run(host):
     old = host.granted()
     host.granted("b")
     assert host.run(old, "true")[1] == 255
 
 
-def test_a_token_expires_before_the_cluster_lock(host, monkeypatch):
+def test_fencing_token_expires_before_the_cluster_lock_does(host, monkeypatch):
     assert fence.EXPIRY_SECONDS < lease.EXPIRY_SECONDS - lease.RENEW_SECONDS
     monkeypatch.setattr(fence, "RENEW_SECONDS", 3600)
     token = host.granted()
@@ -115,7 +115,7 @@ def test_a_token_expires_before_the_cluster_lock(host, monkeypatch):
     assert host.run(token, "true")[1] == 255
 
 
-def test_the_control_node_renews_a_token(host, monkeypatch):
+def test_control_node_renews_the_fencing_token_periodically(host, monkeypatch):
     monkeypatch.setattr(fence, "RENEW_SECONDS", 0.05)
     token, deadline = host.granted(), time.monotonic() + 120
     os.utime(host.tokens / token.token, (0, 0))

@@ -87,7 +87,7 @@ def mock(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("seed", range(12))
-def test_unavailable_limit_holds_across_runners_and_lost_runners(mock, seed):
+def test_unavailable_nodes_never_exceed_the_limit_even_if_runners_disconnect(mock, seed):
     chance = random.Random(seed)
     limit = chance.randint(1, 6)
     runners = [*chance.choices(["lost", "good"], k=3), "good"]
@@ -97,7 +97,7 @@ def test_unavailable_limit_holds_across_runners_and_lost_runners(mock, seed):
     assert {*mock.live.values()} == {waves.READY}
 
 
-def test_no_wave_has_all_ready_replicas(mock):
+def test_nodes_that_host_all_ready_replicas_of_a_workload_are_not_drained_together(mock):
     mock.pods = (
         "pod=w0,shop,ReplicaSet web-1,True,\r\npod=w1,shop,ReplicaSet web-2,True,\n"
         "pod=w5,shop,ReplicaSet web-1,False,\npod=w6,shop,ReplicaSet web-1,True,2027-01-01T00:00:00Z\n"
@@ -107,7 +107,9 @@ def test_no_wave_has_all_ready_replicas(mock):
     assert mock.unavailable[:2] == [{"w0", "w2"}, {"w1", "w3"}]
 
 
-def test_batches_are_recorded_and_counted(mock, tmp_path):
+def test_upgraded_and_cordoned_nodes_and_changed_task_counts_are_saved_if_a_batch_fails(
+    mock, tmp_path
+):
     journal.Operation().write(journal.own())
     with operation.editing(tmp_path) as record:
         record.upgrade = operation.Upgrade()
@@ -117,14 +119,14 @@ def test_batches_are_recorded_and_counted(mock, tmp_path):
     assert journal.Operation.read(journal.own()).changed == dict.fromkeys(mock.finished, 7)
 
 
-def test_serial_can_be_a_list(mock):
+def test_serial_accepts_a_list_of_numbers_and_percentages_as_wave_sizes(mock):
     assert mock.run(["good"] * 2, limits([1, "50%"], 9)) == 0
     assert [*map(len, mock.unavailable)] == [1, 4, 4]
     with pytest.raises(ValueError, match="expected a number"):
         limits("half", 9)
 
 
-def test_a_node_that_someone_else_cordoned_counts_and_is_left_alone(mock):
+def test_node_cordoned_by_someone_else_is_skipped_and_uses_up_the_unavailable_limit(mock):
     mock.live["w3"] = waves.CORDONED
     assert mock.run(["good"] * 2, [2]) == rollout.HALTED
     assert {*WORKERS} - {*mock.finished} == {"w3"}
@@ -146,24 +148,24 @@ def test_no_further_wave_starts_after_a_failure(mock, runners, code, message):
     assert message in "\n".join(mock.output)
 
 
-def test_a_batch_does_not_start_without_its_token(mock):
+def test_no_batch_starts_if_a_fencing_token_cannot_be_written_to_a_host(mock):
     mock.unreachable.add("cp")
     assert (mock.run(["good"]), mock.finished) == (rollout.HALTED, [])
 
 
-def test_a_lost_join_is_not_repeated_on_an_unhealthy_cluster(mock):
+def test_node_join_is_not_retried_on_another_runner_if_the_control_plane_is_not_ready(mock):
     mock.live["cp"] = waves.NOT_READY
     assert mock.run(["lost", "good"]) == rollout.HALTED
     assert mock.output[-1] == "No batch can start: cp is not Ready."
 
 
-def test_states_are_read_by_node_name():
+def test_node_list_output_is_parsed_into_ready_cordoned_not_ready_or_absent_per_host():
     output = "banner\r\nnode=a.lan,True,\r\nnode=b,True,true\nnode=c,Unknown,true\n"
     found = waves.states(output, {"a": "a.lan", "b": "b", "c": "c", "d": "d"})
     assert [*found.values()] == [waves.READY, waves.CORDONED, waves.NOT_READY, waves.ABSENT]
 
 
-def test_control_plane_and_etcd_hosts_stay_with_the_control_node(tmp_path):
+def test_control_plane_and_etcd_hosts_are_never_delegated_to_runners(tmp_path):
     groups = {"kube_control_plane": ["a"], "etcd": ["a", "b"], "kube_node": ["a", "b", "c"]}
     step = Upgrade((), "upgrade_cluster")
     context = RunContext([], tmp_path, remote=step.for_runners(groups), groups=groups)
@@ -177,7 +179,9 @@ def test_control_plane_and_etcd_hosts_stay_with_the_control_node(tmp_path):
 
 
 @pytest.mark.parametrize(("send", "code"), [(lambda: 2, 2), (None, 7)])
-def test_scale_runs_locally_only_if_the_runners_decline(tmp_path, send, code):
+def test_scale_playbook_runs_on_the_control_node_only_if_runners_cannot_be_used(
+    tmp_path, send, code
+):
     plan = model.Plan((Add(("a",), "scale"),), (), "", "")
     runners = SimpleNamespace(groups={}, prepare=lambda _work: send)
     assert (

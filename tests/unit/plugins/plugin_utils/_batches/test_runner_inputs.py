@@ -27,7 +27,7 @@ def values(**given):
     return Values(given, DataLoader())
 
 
-def test_only_needed_variables_and_the_credentials_of_reached_hosts_are_sent():
+def test_runner_receives_only_needed_variables_and_credentials_of_hosts_it_connects_to():
     template = trusted("{{ mirror }}/{{ ansible_architecture }}")
     shared = {
         "url": template, "mirror": "m", "unused": "x", "logins": {"a": "A", "b": "B"},
@@ -48,7 +48,7 @@ def test_only_needed_variables_and_the_credentials_of_reached_hosts_are_sent():
     }
 
 
-def test_a_template_with_custom_delimiters_keeps_its_variables_and_its_trust():
+def test_template_with_custom_jinja_delimiters_is_sent_with_its_variables_and_unsafe_flag():
     text = "#jinja2:variable_start_string:'[%',variable_end_string:'%]'\n[% mirror %]"
     given = values(url=trusted(text), note=wrap_var(text), mirror="m")
     needed = variables.Variables({"a": given}, ["url", "note", "mirror"], {"url", "note"})
@@ -71,12 +71,12 @@ def test_kubesprays_control_plane_secrets_are_not_read_on_workers():
         {"kube_network_plugin": "macvlan"},
     ],
 )
-def test_settings_that_need_the_control_node_are_unsupported(given):
+def test_runners_are_refused_for_kubespray_settings_that_need_the_control_node(given):
     with pytest.raises(variables.UnsupportedError):
         cluster.check(values(**given), upgrade=True)
 
 
-def test_the_certificate_key_is_only_for_workers_that_use_etcd():
+def test_kubeadm_certificate_key_is_needed_only_if_workers_access_etcd():
     given = {"etcd_deployment_type": "kubeadm", "kube_network_plugin": "calico"}
     assert cluster.needs_certificate_key(values(**given, calico_datastore="etcd"))
     assert not cluster.needs_certificate_key(values(**given, calico_datastore="kdd"))
@@ -91,12 +91,12 @@ def test_the_certificate_key_is_only_for_workers_that_use_etcd():
         ("k8n_batch_size", 0),
     ],
 )
-def test_bad_options_are_refused(name, value):
+def test_invalid_batch_runner_list_or_batch_size_is_rejected(name, value):
     with pytest.raises(RefusedError, match=name):
         options.read(values(**{"k8n_batch_runners": "a", name: value}))
 
 
-def test_a_runner_without_output_is_lost(tmp_path):
+def test_runner_that_prints_nothing_until_the_timeout_is_treated_as_disconnected(tmp_path):
     job, watchdog = runners.Job(1, "play.yml", ()), runners.Watchdog(0, threading.Event())
     found = runners.send("sh -c 'sleep 600; true'", tmp_path, job, print, watchdog=watchdog)
     assert found == ({}, "no output for 0 s")

@@ -43,7 +43,7 @@ def here(tmp_path: Path) -> Path:
     return here
 
 
-def test_host_name_becomes_an_ssh_command_and_a_command_is_kept() -> None:
+def test_runner_given_as_a_host_name_uses_ssh_and_one_given_as_a_command_runs_as_written() -> None:
     assert runners.command("admin@r1") == [
         "ssh", "-A", "-o", "BatchMode=yes", "-o", "ServerAliveInterval=15", "-o", "ServerAliveCountMax=4", "--",
         "admin@r1", "ansible-runner", "worker",
@@ -58,7 +58,7 @@ def test_host_name_becomes_an_ssh_command_and_a_command_is_kept() -> None:
         runners.command(" ")
 
 
-def test_job_paths_are_relative_to_the_cluster_directory(here: Path) -> None:
+def test_paths_in_a_runner_job_are_relative_to_the_cluster_directory(here: Path) -> None:
     _first, second = runners.jobs(here / "batches", here)
     assert (second.number, second.playbook) == (2, "k8n.cluster.preflight")
     assert second.options[:5] == ("-i", "hosts.yml", "--limit", "@batches/2/hosts", "-e")
@@ -86,7 +86,7 @@ def test_inventory_outside_the_cluster_directory_is_refused(here: Path) -> None:
         ("community.general.redis", "cache.example.org:6379:0", True),
     ],
 )
-def test_only_an_external_fact_cache_counts_as_shared(
+def test_fact_cache_is_shared_with_runners_only_if_stored_outside_the_cluster_directory(
     plugin: str, connection: str, shared: bool
 ) -> None:
     assert runners.shares_facts(plugin, connection, Path("/home/me/prod")) is shared
@@ -109,7 +109,7 @@ def test_only_an_external_fact_cache_counts_as_shared(
         ),
     ],
 )
-def test_playbook_that_changes_hosts_or_needs_shared_facts_is_refused(
+def test_runners_refuse_custom_playbooks_and_an_audit_without_a_shared_fact_cache(
     here: Path, playbook: str, shared: bool, why: str
 ) -> None:
     folder = here / "batches"
@@ -128,7 +128,7 @@ def test_verify_batches_can_run_on_runners(here: Path) -> None:
     assert runners.report(here / "batches", job) == here / "batches/1/answers.json"
 
 
-def test_missing_plan_is_reported(tmp_path: Path) -> None:
+def test_runner_jobs_fail_with_instructions_if_batches_json_is_missing(tmp_path: Path) -> None:
     with pytest.raises(MistakesError) as raised:
         runners.jobs(tmp_path, tmp_path)
     assert raised.value.mistakes == (
@@ -137,14 +137,16 @@ def test_missing_plan_is_reported(tmp_path: Path) -> None:
     )
 
 
-def test_batches_without_a_report_run_or_all_if_none_is_missing(here: Path) -> None:
+def test_rerun_selects_batches_without_a_report_or_all_batches_if_every_report_exists(
+    here: Path,
+) -> None:
     folder = here / "batches"
     first, second = jobs = runners.jobs(folder, here)
     (folder / "1" / "preflight.json").touch()
     assert runners.without_report(folder, jobs) == [second]
     (folder / "2" / "preflight.json").touch()
     assert runners.without_report(folder, jobs) == [first, second]
-    # A report that is older than the plan may cover other hosts.
+    # A report that is older than batches.json may cover other hosts.
     os.utime(folder / "1" / "preflight.json", (0, 0))
     assert runners.without_report(folder, jobs) == [first]
 
@@ -166,19 +168,19 @@ def share(
     return [job.number for job in left], ran, said
 
 
-def test_batch_of_a_lost_runner_is_queued_again(here: Path) -> None:
+def test_batch_of_a_disconnected_runner_is_retried_on_another_runner(here: Path) -> None:
     left, ran, said = share(here, ["r1", "r2"], {"r1": "No route to host"})
     assert (left, ran) == ([], {"1": "r2", "2": "r2"})
     assert "LOST: r1: No route to host. Its batch 1 is queued again." in said
     assert said[-1] == "2 of 2 batches | 0:00"
 
 
-def test_batches_stay_unfinished_if_all_runners_are_lost(here: Path) -> None:
+def test_batches_stay_unfinished_if_all_runners_are_unreachable(here: Path) -> None:
     left, ran, _said = share(here, ["r1", "r2"], dict.fromkeys(["r1", "r2"], "No route to host"))
     assert (sorted(left), ran) == ([1, 2], {})
 
 
-def test_payload_has_only_the_needed_files_and_keeps_secrets_private(
+def test_runner_payload_has_only_the_needed_files_and_stores_secrets_with_mode_0600(
     here: Path, tmp_path: Path
 ) -> None:
     own = tmp_path / "k8n" / "cluster"
@@ -242,7 +244,7 @@ with folder() as root:
     assert not Path(done.stdout.strip()).exists()
 
 
-def test_reason_for_a_lost_runner_is_reported(here: Path, tmp_path: Path) -> None:
+def test_runner_connection_failure_is_reported_with_its_cause(here: Path, tmp_path: Path) -> None:
     sender = runners.Sender(here / "batches", tmp_path)
     [job, _second] = runners.jobs(here / "batches", here)
     (here / "batches/1/preflight.json").write_text("of an earlier run")
@@ -268,7 +270,7 @@ def test_reason_for_a_lost_runner_is_reported(here: Path, tmp_path: Path) -> Non
         ("exit 2", ""),
     ],
 )
-def test_killed_run_counts_as_a_lost_runner_but_a_failed_one_does_not(
+def test_killed_playbook_is_a_runner_failure_but_a_failed_playbook_is_not(
     here: Path, tmp_path: Path, does: str, why: str
 ) -> None:
     (tmp_path / "root/project").mkdir(parents=True)
@@ -313,13 +315,13 @@ def test_runner_cannot_write_files_other_than_its_report(here: Path, tmp_path: P
     ["5", "[]", '{"zipfile": "x"}', '{"zipfile": 9}\nUEsDBBQA', '{"zipfile": 1e30}',
      '{"event": "playbook_on_task_start"}', '{"status": "x", "job_explanation": []}\n{', "[" * 100_000],
 )  # fmt: skip
-def test_invalid_runner_output_causes_no_traceback(said: str) -> None:
+def test_malformed_runner_output_is_reported_without_a_traceback(said: str) -> None:
     found = received.receive(io.BytesIO(said.encode()), ["rc"], print)
     assert found.files == {}
     assert found.why.startswith("its output is truncated or not from ansible-runner, at ")
 
 
-def test_archive_with_an_unexpected_compression_is_not_unpacked() -> None:
+def test_bzip2_archive_from_a_runner_is_not_unpacked() -> None:
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w", zipfile.ZIP_BZIP2) as archive:
         archive.writestr("rc", "0")

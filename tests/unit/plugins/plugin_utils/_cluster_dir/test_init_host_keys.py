@@ -58,7 +58,7 @@ def path(tmp_path):
     return tmp_path / "known_hosts"
 
 
-def test_keyscan_error_is_sanitised_and_truncated(path):
+def test_ssh_keyscan_error_is_truncated_and_has_control_characters_replaced(path):
     evil = "read (10.1.1.3): \x1b]0;OWNED\x07\x1b[2J\u202e" + "x" * 500
 
     found = find(path, [N3], True, None, lambda _argv, _seconds: ("", f"# banner\n{evil}\n"))
@@ -67,7 +67,7 @@ def test_keyscan_error_is_sanitised_and_truncated(path):
     assert said == "read (10.1.1.3): ?]0;OWNED??[2J?" + "x" * 68
 
 
-def test_no_key_is_scanned_unless_trust_is_enabled(path):
+def test_host_keys_are_not_scanned_unless_trust_on_first_use_is_enabled(path):
     network = Network(n1=[ED1])
     found = find(path, [N1, N2], False, None, network)
     assert found.content == (
@@ -113,7 +113,7 @@ def test_trust_on_first_use_adds_one_key_per_host(path):
     )
 
 
-def test_hosts_behind_a_jump_host_are_scanned_from_it(path):
+def test_ssh_keyscan_runs_on_the_jump_host_for_hosts_behind_it(path):
     behind = Target("n1", "10.1.1.1", 2222, jump="ssh://admin@198.51.100.7:22")
     asked = []
 
@@ -141,14 +141,14 @@ def test_jump_host_login_failure_is_attributed_to_the_jump_host(path):
     )
 
 
-def test_known_host_is_left_unchanged(path):
+def test_known_hosts_is_unchanged_if_it_already_has_a_key_of_the_host(path):
     path.write_text(line("10.1.1.1", RSA1) + "# mine")
     found = find(path, [N1], True, None, Network(n1=[ED1, RSA1]))
     assert found == host_keys.Found(path.read_text(), (), (), ())
     assert report.host_keys(found, check=False) == ""
 
 
-def test_key_is_appended_correctly_to_a_file_without_a_final_newline(path):
+def test_key_is_appended_on_a_new_line_if_known_hosts_lacks_a_final_newline(path):
     path.write_text("# mine")
     assert find(path, [N1], True, None, Network(n1=[ED1])).content == "# mine\n" + line(
         "10.1.1.1", ED1
@@ -178,7 +178,7 @@ def test_hashed_host_names_are_recognised(path):
         find(path, [N1], True, None, Network(n1=[ED2]))
 
 
-def test_cert_authority_entry_covers_matching_hosts(path):
+def test_no_key_is_added_for_a_host_that_matches_a_cert_authority_entry(path):
     path.write_text(line("10.1.1.*", ED2, marker="@cert-authority "))
     found = find(path, [N1], True, None, Network(n1=[ED1]))
     assert (found.added, found.unknown) == ((), ())
@@ -193,7 +193,7 @@ def test_revoked_key_is_rejected(path):
     )
 
 
-def test_keys_from_a_supplied_file_are_merged(path, tmp_path):
+def test_keys_from_a_user_supplied_file_are_merged_into_known_hosts(path, tmp_path):
     path.write_text("# mine\n" + line("10.1.1.1", ED1))
     offered = tmp_path / "offered"
     offered.write_text(line("10.1.1.1", ED1) + line("[10.1.1.2]:2222", ED2))
@@ -202,7 +202,7 @@ def test_keys_from_a_supplied_file_are_merged(path, tmp_path):
     assert found.unknown == (N3,)
 
 
-def test_supplied_key_cannot_replace_a_known_one(path, tmp_path):
+def test_user_supplied_host_key_that_conflicts_with_known_hosts_is_rejected(path, tmp_path):
     path.write_text(line("10.1.1.1", ED1))
     offered = tmp_path / "offered"
     offered.write_text(line("10.1.1.1", ED2))
@@ -210,7 +210,7 @@ def test_supplied_key_cannot_replace_a_known_one(path, tmp_path):
         find(path, [N1], False, offered, Network())
 
 
-def test_invalid_lines_in_a_supplied_file_are_reported(tmp_path):
+def test_invalid_lines_in_a_user_supplied_known_hosts_file_are_reported_by_number(tmp_path):
     offered = tmp_path / "offered"
     offered.write_text(
         "# fine\n\n" + line("a", ED1) + "root:x:0:0\na ssh-ed25519 AAAA\na ssh-rsa !\nb ssh-rsa " + ED1.blob
@@ -232,7 +232,7 @@ def test_invalid_lines_in_a_supplied_file_are_reported(tmp_path):
     ("content", "message"),
     [(None, "No such file or directory"), (b"\xff\xfe", "it is not a text file")],
 )
-def test_unreadable_supplied_file_is_reported(tmp_path, content, message):
+def test_missing_or_binary_user_supplied_known_hosts_file_is_rejected(tmp_path, content, message):
     offered = tmp_path / "offered"
     if content is not None:
         offered.write_bytes(content)

@@ -71,7 +71,7 @@ def test_inventory_errors_use_the_k8n_variable_names():
 
 @pytest.fixture
 def inventory(tmp_path):
-    """Return the path of an inventory as init wrote it, and init's record of it."""
+    """Return the path of an inventory that init wrote, and the init.json data with its checksum."""
     path = tmp_path / nodes.FILE
     path.write_text(
         yaml.safe_dump(
@@ -87,7 +87,7 @@ def inventory(tmp_path):
     return path, Record(files={nodes.FILE: record.checksum(path.read_bytes())})
 
 
-def test_new_node_list_keeps_the_other_options(inventory):
+def test_rerun_with_a_new_node_list_preserves_the_existing_inventory_options(inventory):
     path, last = inventory
     assert options.of_inventory(path, ["10.1.1.3"], {"port": 2222, "etcd": 1}, last) == {
         "control_plane": 3,
@@ -100,7 +100,7 @@ def test_new_node_list_keeps_the_other_options(inventory):
     )
 
 
-def test_options_are_rejected_if_the_inventory_is_not_rewritten(inventory):
+def test_inventory_options_are_rejected_if_init_will_not_rewrite_the_inventory_file(inventory):
     path, last = inventory
     assert options.of_inventory(path, [], {}, last)["control_plane"] == 3
     with pytest.raises(InitError) as raised:
@@ -120,7 +120,7 @@ def test_options_are_rejected_if_the_inventory_is_not_rewritten(inventory):
     assert options.of_inventory(path, ["10.1.1.3"], {"etcd": 1}, last, [nodes.FILE]) == {"etcd": 1}
 
 
-def test_valid_options_are_kept_alongside_errors():
+def test_validation_returns_the_valid_options_together_with_errors_for_the_rest():
     given = {"port": "0", "naming": "n{index}", "zones": "a"}
     assert inventory_options.split_valid(given) == (
         {"naming": "n{index}"},
@@ -142,7 +142,7 @@ def test_host_names_are_resolved_to_addresses():
     ]  # fmt: skip
 
 
-def test_ambiguous_or_unresolvable_names_are_rejected():
+def test_host_name_with_several_ipv4_addresses_or_none_is_rejected():
     def look_up(name):
         if name == "two":
             return ["10.1.1.2", "10.1.1.3", "2001:db8::2"]
@@ -181,7 +181,7 @@ class Person:
 
 
 @pytest.mark.parametrize("accepts_defaults", [True, None])
-def test_only_one_prompt_if_defaults_are_accepted_or_nobody_answers(accepts_defaults):
+def test_init_prompts_only_once_if_defaults_are_accepted_or_there_is_no_terminal(accepts_defaults):
     person = Person(accepts_defaults)
     assert person.answers({"etcd": 3, "port": 22}) == {"etcd": 3, "port": 22}
     assert person.asked == ["Use the defaults for login, jump host, control plane, names, zones?"]

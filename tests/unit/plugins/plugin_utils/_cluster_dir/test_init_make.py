@@ -49,7 +49,7 @@ def tree(directory: Path) -> dict[str, bytes]:
     }
 
 
-def test_new_directory_gets_all_files(prod, kubespray):
+def test_new_cluster_directory_gets_config_inventory_group_vars_and_known_hosts(prod, kubespray):
     made, kinds, backups = init(prod, kubespray(), known_hosts=b"# keys\n")
 
     assert made.changed
@@ -105,7 +105,7 @@ def test_unedited_file_is_updated_and_keeps_its_mode(prod, kubespray):
     assert stat.S_IMODE((prod / ALL).stat().st_mode) == 0o640
 
 
-def test_file_edited_by_the_user_is_kept_and_reported(prod, kubespray):
+def test_file_edited_by_the_user_is_reported_and_not_overwritten(prod, kubespray):
     init(prod, kubespray("2.30.0"))
     (prod / ALL).write_text("bin_dir: /mine\n")
     (prod / ADDONS).unlink()
@@ -168,7 +168,7 @@ def test_deleted_inventory_is_recreated(prod, kubespray):
     assert (prod / "cluster.k8n.yml").read_bytes() == FILES["cluster.k8n.yml"]
 
 
-def test_file_that_predates_init_is_kept(prod, kubespray):
+def test_existing_file_that_init_did_not_create_is_not_overwritten(prod, kubespray):
     prod.mkdir()
     (prod / "ansible.cfg").write_text("forks = 1\n")
     (prod / "cluster.k8n.yml").write_bytes(FILES["cluster.k8n.yml"])
@@ -181,7 +181,7 @@ def test_file_that_predates_init_is_kept(prod, kubespray):
     )
 
 
-def test_file_dropped_from_the_sample_is_removed_unless_edited(prod, kubespray):
+def test_file_dropped_from_the_kubespray_sample_inventory_is_removed_unless_edited(prod, kubespray):
     old = {
         "inventory/sample/group_vars/all/a.yml": "a: 1\n",
         "inventory/sample/group_vars/all/b.yml": "b: 1\n",
@@ -202,7 +202,7 @@ def test_file_dropped_from_the_sample_is_removed_unless_edited(prod, kubespray):
     assert "group_vars/all/b.yml" not in init(prod, kubespray("2.31.0"))[1]
 
 
-def test_without_a_sample_group_vars_stay_as_they_are(prod, kubespray):
+def test_group_vars_are_unchanged_if_no_kubespray_sample_inventory_is_given(prod, kubespray):
     init(prod, kubespray())
     before = tree(prod)
     made, kinds, _backups = init(prod, None)
@@ -212,7 +212,7 @@ def test_without_a_sample_group_vars_stay_as_they_are(prod, kubespray):
     assert tree(prod) == before
 
 
-def test_nothing_is_written_behind_a_symbolic_link(prod, kubespray, tmp_path):
+def test_files_under_a_symlinked_directory_are_never_overwritten(prod, kubespray, tmp_path):
     init(prod, kubespray("2.30.0"))
     shared = tmp_path / "shared"
     (prod / "group_vars").rename(shared)
@@ -268,7 +268,7 @@ def test_error_midway_undoes_all_changes(prod, kubespray, monkeypatch, fatal):
     assert not (prod / "group_vars/new").exists()
 
 
-def test_an_error_leaves_no_half_made_directory(prod, kubespray, monkeypatch):
+def test_write_error_leaves_no_partially_created_cluster_directory(prod, kubespray, monkeypatch):
     def full(path, content, mode):
         raise OSError(28, "No space left on device", str(path))
 
@@ -282,7 +282,7 @@ def test_an_error_leaves_no_half_made_directory(prod, kubespray, monkeypatch):
     assert not prod.exists()
 
 
-def test_corrupt_init_record_is_an_error(prod, kubespray):
+def test_corrupt_init_json_fails_with_advice_to_delete_it(prod, kubespray):
     init(prod, kubespray())
     (prod / record.FILE).write_text("{")
     with pytest.raises(InitError) as raised:
@@ -293,7 +293,9 @@ def test_corrupt_init_record_is_an_error(prod, kubespray):
     )
 
 
-def test_missing_kubespray_or_sample_is_an_error(prod, tmp_path, kubespray):
+def test_init_fails_if_the_kubespray_checkout_or_its_sample_inventory_is_missing(
+    prod, tmp_path, kubespray
+):
     with pytest.raises(InitError, match=r"Cannot read .*meta/runtime\.yml"):
         init(prod, tmp_path)
     bare = kubespray(files={f"inventory/sample/{ALL}": None, f"inventory/sample/{ADDONS}": None})
@@ -323,7 +325,7 @@ def test_variables_removed_from_kubespray_are_reported(prod, kubespray):
     assert (later.fresh, [use.name for use in later.uses]) == ([], ["etcd_old"])
     (prod / "group_vars/all/mine.yml").unlink()
     assert init(prod, None)[0].uses == []
-    # After a return to the old version, the variable no longer counts as removed.
+    # After a return to the old Kubespray version, the variable is no longer listed as removed.
     assert init(prod, kubespray("2.30.0"))[0].record.removed == {}
 
 

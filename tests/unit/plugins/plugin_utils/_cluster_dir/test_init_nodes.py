@@ -50,7 +50,7 @@ DEFAULTS: dict[str, object] = {
         (7, [7]),
     ],
 )
-def test_nodes_value_is_split_into_entries(given, entries):
+def test_k8n_nodes_string_is_split_at_commas_and_spaces_but_list_items_are_not(given, entries):
     assert nodes.entries(given) == entries
 
 
@@ -78,13 +78,13 @@ def test_nodes_value_is_split_into_entries(given, entries):
         ),
     ],
 )
-def test_ambiguous_nodes_string_is_rejected(given, message):
+def test_k8n_nodes_string_is_rejected_if_a_comma_could_mean_one_host_or_two(given, message):
     with pytest.raises(InitError) as raised:
         nodes.entries(given)
     assert str(raised.value) == message
 
 
-def test_ssh_targets_are_derived_from_node_entries():
+def test_ssh_address_and_port_are_derived_from_node_entries():
     given = [
         "10.10.1.2-3",
         "db1,10.10.3.4,192.168.3.4",
@@ -119,7 +119,7 @@ def test_all_node_errors_are_reported_together():
         ({"ansible_connection": "local"}, Target("n1", "n1", 22, local=True)),
     ],
 )
-def test_ssh_target_is_derived_from_host_variables(variables, wanted):
+def test_ssh_address_and_port_are_derived_from_host_variables(variables, wanted):
     assert nodes.target("n1", variables) == wanted
 
 
@@ -143,7 +143,7 @@ def test_known_hosts_name_includes_a_non_default_port():
     assert Target("n1", "10.1.1.1", 2222).known_as == "[10.1.1.1]:2222"
 
 
-def test_host_omitted_from_the_new_list_is_reported() -> None:
+def test_inventory_host_omitted_from_a_new_k8n_nodes_list_is_reported() -> None:
     def some(*numbers: int) -> list[nodes.Target]:
         return [nodes.Target(f"n{number}", f"10.1.1.{number}") for number in numbers]
 
@@ -177,7 +177,7 @@ def test_host_is_identified_by_its_ip_not_by_its_ssh_address() -> None:
     assert "cluster.k8n.yml: n2." in nodes.dropped(both, both[:1])
 
 
-def test_name_conflict_with_another_inventory_is_reported() -> None:
+def test_host_that_has_a_different_name_in_another_inventory_file_is_reported() -> None:
     there = [
         nodes.target("n1", {"ansible_host": "10.1.1.1"}),
         nodes.target("n2", {"ansible_host": "192.0.2.1", "ip": "10.1.1.2"}),
@@ -196,7 +196,7 @@ def test_name_conflict_with_another_inventory_is_reported() -> None:
     )
 
 
-def test_hosts_missing_from_an_edited_inventory_are_reported() -> None:
+def test_k8n_nodes_hosts_that_a_user_edited_inventory_lacks_are_reported() -> None:
     there = [nodes.target("db1", {"ip": "10.1.1.1", "ansible_port": 2222})]
     given = [nodes.target(f"n{number}", {"ip": f"10.1.1.{number}"}) for number in (1, 2)]
     assert nodes.ignored(given[:1], there) == nodes.ignored([], there) == ""

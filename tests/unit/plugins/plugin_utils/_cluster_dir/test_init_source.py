@@ -40,17 +40,19 @@ def with_kubespray(tmp_path, kubespray):
     return directory
 
 
-def test_a_tag_is_fetched(empty):
+def test_kubespray_tag_is_fetched_from_the_public_repository_by_default(empty):
     assert choose("v2.29.0", "", empty, None) == Source(None, PUBLIC, "v2.29.0")
 
 
-def test_version_defaults_to_the_installed_collection(empty, kubespray):
+def test_kubespray_version_defaults_to_that_of_the_installed_collection(empty, kubespray):
     installed = kubespray("2.31.0", {"inventory/sample/group_vars/all/all.yml": None})
     assert choose("", "", empty, installed) == Source(None, PUBLIC, "v2.31.0")
     assert choose("installed", "", empty, installed) == Source(None, PUBLIC, "v2.31.0")
 
 
-def test_kubespray_in_the_cluster_directory_is_preferred(with_kubespray, kubespray):
+def test_kubespray_in_the_cluster_directory_is_preferred_unless_another_version_is_requested(
+    with_kubespray, kubespray
+):
     checkout = kubespray("2.30.0")
     assert choose("", "", with_kubespray, kubespray("2.31.0")) == Source(checkout)
     assert choose("v2.30.0", "", with_kubespray, None) == Source(checkout)
@@ -81,12 +83,12 @@ def test_pinned_commit_must_match_the_installed_kubespray(with_kubespray, empty,
     assert choose(f"v2.30.0@{commit}", "", with_kubespray, None) == Source(kubespray("2.30.0"))
 
 
-def test_a_sample_that_is_there_already_is_not_fetched_again(empty):
+def test_sample_inventory_is_not_fetched_again_for_the_same_kubespray_version(empty):
     assert choose("v2.31.0", "", empty, None, last="2.31.0") == Source(None)
     assert choose("v2.31.0", "", empty, None, last="2.30.0").version == "v2.31.0"
 
 
-def test_local_checkout_is_used_directly(empty, kubespray):
+def test_kubespray_version_given_as_a_path_uses_that_checkout_without_fetching(empty, kubespray):
     checkout = kubespray("2.32.0")
     assert choose(str(checkout), "", empty, None) == Source(checkout)
 
@@ -102,7 +104,7 @@ def test_error_for_an_unreadable_checkout_does_not_suggest_removing_it(empty, ku
     )
 
 
-def test_a_local_repository_becomes_a_url(empty, tmp_path):
+def test_local_repository_path_is_converted_to_a_file_url(empty, tmp_path):
     assert choose("v2.29.0", str(tmp_path), empty, None).repository == f"file://{tmp_path}"
 
 
@@ -169,7 +171,7 @@ def test_version_and_source_errors_are_reported_together(empty):
     assert len(raised.value.mistakes) == 2
 
 
-def test_damaged_installation_error_names_the_file(empty, tmp_path):
+def test_error_for_a_damaged_kubespray_installation_names_the_missing_file(empty, tmp_path):
     with pytest.raises(
         InitError, match=re.escape(f"Kubespray file {tmp_path}/none/meta/runtime.yml")
     ):

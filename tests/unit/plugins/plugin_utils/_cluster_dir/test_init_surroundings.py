@@ -110,7 +110,7 @@ def test_inaccessible_directory_of_another_user_is_rejected(closed, tmp_path, mo
     )
 
 
-def test_ansible_config_of_another_cluster_directory_is_rejected(tmp_path):
+def test_ansible_config_that_points_to_another_cluster_directory_is_rejected(tmp_path):
     here, there, no_cluster = (tmp_path / name for name in ("test", "prod", "work"))
     for folder in (here, there, no_cluster):
         (folder / ".k8n").mkdir(parents=True)
@@ -144,7 +144,7 @@ def fake_python(path: Path, output: str) -> Path:
     return path
 
 
-def test_ara_in_the_cluster_directory_is_preferred(tmp_path):
+def test_ara_installed_in_the_cluster_directory_is_preferred_over_the_running_pythons(tmp_path):
     own, running = tmp_path / "own", tmp_path / "running"
     own.mkdir()
     running.mkdir()
@@ -164,7 +164,7 @@ def test_missing_ara_is_reported(tmp_path, python):
     )
 
 
-def test_closing_message_lists_the_next_commands():
+def test_final_init_message_lists_the_commands_to_run_next():
     assert report.closing(Path("/a b/prod"), 1, [], {}, ara=False) == (
         "/a b/prod is the cluster directory for 1 host: review cluster.k8n.yml and group_vars. Then:\n"
         "  cd '/a b/prod'\n"
@@ -173,7 +173,7 @@ def test_closing_message_lists_the_next_commands():
     )
 
 
-def test_closing_message_names_hosts_without_a_key(tmp_path):
+def test_final_init_message_names_hosts_without_a_known_ssh_key(tmp_path):
     unknown = [f"n{number}" for number in range(1, 8)]
     assert report.closing(
         tmp_path, 9, unknown, {"kubespray_version": "./my kubespray"}, ara=False
@@ -187,14 +187,14 @@ def test_closing_message_names_hosts_without_a_key(tmp_path):
     ]
 
 
-def test_closing_message_overrides_another_directorys_ansible_config(tmp_path):
+def test_final_init_message_exports_ansible_config_if_it_points_to_another_directory(tmp_path):
     lines = report.closing(tmp_path, 9, [], {}, ara=False, config="/prod/ansible.cfg").splitlines()
     assert lines[1:3] == [f"  cd {tmp_path}", f"  export ANSIBLE_CONFIG={tmp_path}/ansible.cfg"]
     (tmp_path / "activate").write_text("export ANSIBLE_CONFIG=x\n")
     assert "ANSIBLE_CONFIG" not in report.closing(tmp_path, 9, [], {}, ara=False, config="/x")
 
 
-def test_closing_message_includes_activate_and_the_ara_directory(tmp_path):
+def test_final_init_message_sources_the_activate_script_and_exports_ara_base_dir(tmp_path):
     (tmp_path / "activate").write_text("export ANSIBLE_CONFIG=x\n")
     lines = report.closing(tmp_path, 9, [], {}, ara=True).splitlines()
     assert lines[1:4] == [
@@ -212,7 +212,7 @@ def test_cores_and_memory_of_the_control_node_are_detected():
     assert machine.memory_mb() > 100
 
 
-def test_a_deployed_cluster_continues_with_plan(tmp_path):
+def test_final_init_message_suggests_the_plan_playbook_for_a_deployed_cluster(tmp_path):
     (tmp_path / ".k8n").mkdir()
     (tmp_path / ".k8n/deployed.json").touch()
     text = report.closing(tmp_path, 1, [], {}, False)

@@ -15,7 +15,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import re
 DIRECTORY = Path("/srv/prod")
 
 
-def test_directory_defaults_to_the_current_cluster_directory_or_a_new_one(tmp_path):
+def test_k8n_dir_defaults_to_the_current_cluster_directory_or_a_new_subdirectory(tmp_path):
     assert up.place("prod", tmp_path) == "prod"
     assert up.place(" ", tmp_path) == "cluster"
     (tmp_path / record.FILE).parent.mkdir()
@@ -24,7 +24,7 @@ def test_directory_defaults_to_the_current_cluster_directory_or_a_new_one(tmp_pa
     assert up.place("other", tmp_path) == "other"
 
 
-def test_inventory_and_limit_options_are_rejected():
+def test_up_playbook_rejects_the_inventory_and_limit_options():
     assert up.mistakes((), None) == []
     assert up.mistakes(("a.ini", "b.ini"), "node1") == [
         "-i a.ini -i b.ini: k8n.cluster.up creates its own inventory in k8n_dir. Omit -i, or run k8n.cluster.deploy "
@@ -45,11 +45,13 @@ def test_inventory_and_limit_options_are_rejected():
         (False, "v2.31.0", "2.31.0", False),
         (False, "v2.30.0", "2.31.0", True),
         (False, "v2.31.0", None, True),
-        # The directory's own installation takes precedence over the installed collection.
+        # Kubespray in the cluster directory takes precedence over the installed collection.
         (True, "v2.31.0", "2.31.0", True),
     ],
 )
-def test_whether_kubespray_is_to_be_installed(tmp_path, inside, wanted, installed, needed):
+def test_up_playbook_installs_kubespray_unless_the_installed_one_satisfies_the_request(
+    tmp_path, inside, wanted, installed, needed
+):
     if inside:
         (tmp_path / source.CURRENT).mkdir(parents=True)
     assert up.needs_controller(tmp_path, wanted, installed) is needed
@@ -61,7 +63,7 @@ def run(argv, become=False, extra=(), path=DIRECTORY):
     )
 
 
-def test_site_yml_runs_with_the_same_ansible_and_the_directorys_config():
+def test_site_yml_runs_with_the_same_ansible_and_the_cluster_directorys_ansible_cfg():
     found = run(["/v/bin/ansible-playbook", "-u", "admin", "k8n.cluster.up", "-K"])
     assert found.environment == {
         "ANSIBLE_CONFIG": "/srv/prod/ansible.cfg",
@@ -74,19 +76,19 @@ def test_site_yml_runs_with_the_same_ansible_and_the_directorys_config():
     assert found.typed == ("ansible-playbook", *found.argv[2:])
 
 
-def test_options_given_by_the_user_are_not_added_again():
+def test_default_options_are_not_added_to_the_site_yml_command_if_the_user_set_them():
     extra = ("k8n_fetch_kubeconfig", "k8n_report_dir")
     found = run(["ansible-playbook", "k8n.cluster.up", "-b"], become=True, extra=extra)
     assert found.typed == ("ansible-playbook", "/srv/prod/site.yml", "-b")
 
 
-def test_python_m_ansible_invocation_is_preserved():
+def test_site_yml_runs_through_python_m_ansible_if_the_up_playbook_did():
     found = run(["/v/ansible/__main__.py", "playbook", "k8n.cluster.up"])
     assert found.argv[:5] == (sys.executable, "-m", "ansible", "playbook", "/srv/prod/site.yml")
 
 
 @pytest.mark.parametrize("first", [(), ("playbook",)])
-def test_ansible_installed_in_the_directory_is_used(tmp_path, first):
+def test_site_yml_runs_with_the_ansible_installed_in_the_cluster_directory(tmp_path, first):
     (tmp_path / "activate").write_text("")
     program = "/v/ansible/__main__.py" if first else "ansible-playbook"
     found = run([program, *first, "k8n.cluster.up", "-v"], path=tmp_path)

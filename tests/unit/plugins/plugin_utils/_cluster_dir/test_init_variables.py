@@ -15,7 +15,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.variable_na
 )
 
 
-def test_known_variables_come_from_defaults_and_the_sample(kubespray):
+def test_kubespray_variable_names_are_collected_from_role_defaults_and_the_sample_inventory(
+    kubespray,
+):
     checkout = kubespray(
         files={"roles/a/defaults/main/more.yml": "deep: 1\n", "roles/a/vars/main.yml": "internal: 1\n"}
     )  # fmt: skip
@@ -24,7 +26,7 @@ def test_known_variables_come_from_defaults_and_the_sample(kubespray):
     assert {"read_by_a_task", "internal"} <= known.words
 
 
-def test_variable_is_removed_only_if_nothing_mentions_it():
+def test_variable_is_reported_as_removed_only_if_the_new_kubespray_never_mentions_it():
     new = Known(frozenset({"kept"}), frozenset({"read_by_a_task"}))
     assert variable_names.removed(["kept", "read_by_a_task", "gone"], new) == {"gone": []}
 
@@ -42,16 +44,16 @@ def test_variable_is_removed_only_if_nothing_mentions_it():
         ("weave_kube_image_repo", {"kubeadm_image_repo"}, []),
     ],
 )
-def test_similar_new_name_is_suggested(old, new, guesses):
+def test_similarly_named_new_variable_is_suggested_for_a_removed_one(old, new, guesses):
     assert variable_names.removed([old], Known(frozenset(new), frozenset())) == {old: guesses}
 
 
-def test_name_that_already_existed_is_not_suggested():
+def test_variable_that_the_old_release_already_had_is_not_suggested_as_a_replacement():
     new = Known(frozenset({"a_b_c_d"}), frozenset())
     assert variable_names.removed(["a_b_c_d", "a_b_c_e"], new) == {"a_b_c_e": []}
 
 
-def test_assignments_are_found_in_yaml_json_and_ini_files():
+def test_variable_assignments_are_found_in_yaml_json_and_ini_files():
     files = {
         "group_vars/all/all.yml": "# gone: 0\ngone: 1\nother:\n  gone: inside\n'gone' : 2\n",
         "group_vars/all/data.json": '{\n  "gone": 1\n}\n',
@@ -115,5 +117,5 @@ def test_report_lists_removed_variables_and_encrypted_files():
     )
 
 
-def test_report_is_empty_if_no_removed_variable_is_relevant():
+def test_report_is_empty_if_no_variable_is_newly_removed_or_still_set():
     assert report.variables(REMOVED, [], ["group_vars/all/vault.yml"], [], 80) == ""

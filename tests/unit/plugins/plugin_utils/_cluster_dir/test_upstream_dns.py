@@ -24,6 +24,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.upstream_
         (["{{secret}} 2001:db8::1%{{secret}}"], ""),
     ],
 )
-def test_only_usable_servers_shared_by_all_hosts_are_chosen(hosts, expected):
+def test_upstream_dns_uses_only_external_name_servers_that_all_hosts_share(hosts, expected):
     files = ["".join(f"nameserver {each}\r\n" for each in host.split()) for host in hosts]
     assert shared(files, ["", "10.96.0.0/12"]) == expected.split()

@@ -65,7 +65,7 @@ def refusal(text: str | bytes) -> list[str]:
     return raised.value.mistakes
 
 
-def test_standard_admin_conf_is_accepted_with_the_new_address() -> None:
+def test_standard_admin_conf_is_accepted_and_its_server_address_is_replaced() -> None:
     text = rebuild(encoded(ADMIN_CONF), "192.0.2.2")
 
     wanted = yaml.safe_load(ADMIN_CONF.replace("127.0.0.1", "192.0.2.2"))
@@ -80,7 +80,7 @@ def test_standard_admin_conf_is_accepted_with_the_new_address() -> None:
         ("https://127.0.0.1:6443", "192.0.2.2", "https://192.0.2.2:6443"),
         ("https://[::1]:8443", "[2001:db8::2]", "https://[2001:db8::2]:8443"),
         ("https://[::1]:8443", "2001:db8::2", "https://[2001:db8::2]:8443"),
-        # An address that only the host supplies is replaced.
+        # An address that is in the host's admin.conf but not in the inventory is replaced.
         ("https://evil.example:6443", "192.0.2.2", "https://192.0.2.2:6443"),
         ("https://lb-apiserver.kubernetes.local:8443", "192.0.2.2",
          "https://lb-apiserver.kubernetes.local:8443"),

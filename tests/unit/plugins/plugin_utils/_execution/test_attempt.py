@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the record of operations, and the notices that later runs print about it."""
+"""Test the operation state file, and the notices that subsequent runs print about an operation."""
 
 from __future__ import annotations
 
@@ -21,7 +21,9 @@ def stored(tmp_path):
     return tmp_path / operation.STATE.path
 
 
-def test_record_of_release_0_3_survives_a_restore(tmp_path, stored):
+def test_unfinished_apply_recorded_by_release_0_3_can_still_be_resumed_after_an_etcd_restore(
+    tmp_path, stored
+):
     stored.write_text('{"version": 1, "started": 1798000000}')
     with pytest.raises(StoppedError), attempt.recorded(tmp_path, operation.RESTORE):
         raise StoppedError
@@ -32,7 +34,9 @@ def test_record_of_release_0_3_survives_a_restore(tmp_path, stored):
     assert notice.of(tmp_path).resumes == "ansible-playbook k8n.cluster.apply -b"
 
 
-def test_a_plan_does_not_end_a_running_apply_and_no_secret_is_stored(tmp_path, stored, monkeypatch):
+def test_running_apply_stays_in_the_state_file_during_a_plan_and_no_password_is_stored(
+    tmp_path, stored, monkeypatch
+):
     monkeypatch.setattr("sys.argv", ["ansible-playbook", "-e", "ansible_become_password=hush"])
     with attempt.recorded(tmp_path, operation.APPLY):
         operation.settle(tmp_path, operation.APPLY)
@@ -44,14 +48,16 @@ def test_a_plan_does_not_end_a_running_apply_and_no_secret_is_stored(tmp_path, s
 @pytest.mark.parametrize(
     "text", ["{", '{"version": 1, "started": 1, "attempts": {"up": 1}}', '{"version": 2}']
 )
-def test_an_unreadable_record_is_kept(tmp_path, stored, text):
+def test_unreadable_operation_state_file_stops_the_run_and_is_not_overwritten(
+    tmp_path, stored, text
+):
     stored.write_text(text)
     with pytest.raises(StateError), attempt.recorded(tmp_path, operation.UP):
         pytest.fail("it started")
     assert (stored.read_text(), notice.of(tmp_path).text) == (text, "")
 
 
-def test_second_up_keeps_the_record_and_the_output_of_the_first(tmp_path, stored):
+def test_concurrent_up_run_does_not_overwrite_the_state_file_or_log_of_the_first(tmp_path, stored):
     with attempt.recorded(tmp_path, operation.UP):
         (tmp_path / operation.OUTPUT).touch()
         before = stored.read_text()
@@ -61,7 +67,7 @@ def test_second_up_keeps_the_record_and_the_output_of_the_first(tmp_path, stored
         assert notice.of(tmp_path).text.endswith(f"tail -f {tmp_path / operation.OUTPUT}")
 
 
-def test_only_the_commands_of_recent_tasks_are_waited_for():
+def test_only_processes_left_by_recent_ansible_tasks_are_detected_as_orphans():
     rows = [
         "10 1 50 1 sudo", "11 10 50 0 python3.13", "12 11 49 0 apt-get", "20 1 40 0 kubeadm", "30 1 40 0 kubelet",
         "40 1 900 1 sh", "41 40 3 0 sleep", "50 1 50 1 sh", "51 50 50 0 python3",

@@ -37,7 +37,9 @@ def typed(monkeypatch):
         ("-i a --of-another-program", ""),
     ],
 )
-def test_inventory_and_credential_options_are_repeated_without_secrets(typed, given, repeated):
+def test_suggested_command_repeats_inventory_and_credential_options_but_no_secrets(
+    typed, given, repeated
+):
     typed(given)
     once = fix_options.added(FIX.format(""))
     assert once == fix_options.added(once) == FIX.format(repeated)
@@ -51,12 +53,14 @@ def test_inventory_and_credential_options_are_repeated_without_secrets(typed, gi
         "In the cluster directory, run on the control node:\n  ansible-playbook k8n.cluster.kubespray",
     ],
 )
-def test_commands_for_a_cluster_directory_are_unchanged(typed, text):
+def test_suggested_command_for_a_cluster_directory_gets_no_inventory_option(typed, text):
     typed("-i other.ini")
     assert fix_options.added(text) == text
 
 
-def test_a_child_run_prints_the_options_of_its_parent(typed, monkeypatch):
+def test_nested_ansible_run_suggests_commands_with_the_options_of_its_parent_run(
+    typed, monkeypatch
+):
     typed("-i a -i temporary.yml")
     monkeypatch.setenv(fix_options.INHERITED, "-i a")
     assert fix_options.added(FIX.format("")) == FIX.format("-i a ")

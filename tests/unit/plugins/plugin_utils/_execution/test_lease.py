@@ -53,7 +53,9 @@ def test_the_lease_of_a_dead_run_expires(host, tmp_path, clock, age, waited):
     assert (holders(host), clock.now) == (["me"], waited)
 
 
-def test_a_run_that_writes_between_the_check_and_the_write_wins(host, tmp_path):
+def test_acquiring_the_lock_fails_if_another_run_writes_its_lease_just_after_the_check(
+    host, tmp_path
+):
     def overtaken(command):
         if "mktemp" in command:
             host.write(OTHER)
@@ -70,13 +72,13 @@ def test_a_run_that_writes_between_the_check_and_the_write_wins(host, tmp_path):
 
 
 @pytest.mark.parametrize("broken", [OTHER.id, "all"])
-def test_breaking_a_lease_does_not_wait(host, broken):
+def test_forcibly_breaking_a_lease_acquires_the_lock_without_waiting(host, broken):
     host.write(OTHER)
     lease.acquire(host, OWN, [broken], pytest.fail)
     assert holders(host) == ["me"]
 
 
-def test_other_files_are_neither_leases_nor_overwritten(host, tmp_path):
+def test_fifo_with_a_lock_file_name_is_ignored_and_a_symlink_is_not_followed(host, tmp_path):
     os.mkfifo(tmp_path / f"k8n-lock.{OTHER.id}")
     (tmp_path / "kept").write_text("text")
     (tmp_path / f"k8n-lock.{OWN.id}").symlink_to("kept")

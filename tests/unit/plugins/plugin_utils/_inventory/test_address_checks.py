@@ -62,7 +62,7 @@ def test_duplicate_addresses_are_reported() -> None:
     )
 
 
-def test_overlapping_ranges_are_one_error() -> None:
+def test_overlapping_address_ranges_produce_a_single_error() -> None:
     mistakes = Mistakes()
     assert find_duplicates(nodes("10.1.1.1-9", "10.1.1.5-20"), mistakes) == {9, 10, 11, 12, 13}
     assert found(mistakes) == (
@@ -83,7 +83,7 @@ def test_default_zone_is_the_subnet_of_the_host() -> None:
     assert len(mistakes) == 0
 
 
-def test_a_dual_stack_host_is_located_by_either_address() -> None:
+def test_dual_stack_host_is_assigned_to_a_zone_by_its_ipv4_or_ipv6_address() -> None:
     (host,) = nodes({"ip": "10.1.1.2", "ip6": "2001:db8::2"})
     assert locate([host], zones({"six": "2001:db8::/64"}), Mistakes()) == ["six"]
 
@@ -98,7 +98,7 @@ def test_hosts_outside_all_zones_are_reported() -> None:
     )
 
 
-def test_invalid_zones_cause_no_follow_up_errors() -> None:
+def test_invalid_zone_definition_causes_no_additional_errors_for_hosts() -> None:
     mistakes = Mistakes()
     broken = zones({"a": "10.1.0.0/16", "b": "10.2.0.0/1x"})
     assert locate(nodes("10.2.1.1"), broken, mistakes) == [""]
@@ -133,13 +133,13 @@ def test_broadcast_address_of_a_configured_zone_is_rejected() -> None:
     )
 
 
-def test_addresses_inside_a_network_entry_are_all_accepted() -> None:
+def test_addresses_ending_in_0_or_255_are_accepted_inside_a_cidr_entry() -> None:
     mistakes = Mistakes()
     locate(nodes("10.1.0.0/22"), zones({}), mistakes)
     assert len(mistakes) == 0
 
 
-def test_range_that_crosses_a_default_zone_implies_a_larger_subnet() -> None:
+def test_range_that_spans_subnets_may_include_their_network_and_broadcast_addresses() -> None:
     mistakes = Mistakes()
     locate(
         nodes("10.1.1.254-10.1.3.1", "2001:db8::ffff:ffff:ffff:ffff-2001:db8:0:1::1"),
@@ -147,7 +147,7 @@ def test_range_that_crosses_a_default_zone_implies_a_larger_subnet() -> None:
         mistakes,
     )
     assert len(mistakes) == 0
-    # A range that only starts or ends on the boundary implies nothing, and configured zones are always exact.
+    # A range that only starts or ends on a subnet boundary is still rejected, and so is one across configured zones.
     locate(nodes("10.1.1.0-1", "10.1.1.254-255"), zones({}), mistakes)
     locate(nodes("10.1.1.255-10.1.2.0"), zones({"a": "10.1.1.0/24", "b": "10.1.2.0/24"}), mistakes)
     assert [text.split(" is the ")[0] for text in found(mistakes)] == [

@@ -37,7 +37,9 @@ def read(directory, text, selector=""):
         ('{"node_ips": {"value": []}, "bastion_ip": {"value": "192.0.2.7"}}', ["192.0.2.7"]),
     ],
 )
-def test_the_printed_selector_works(tmp_path, text, hosts):
+def test_column_selector_suggested_in_the_error_resolves_the_ambiguous_host_list(
+    tmp_path, text, hosts
+):
     with pytest.raises(IpListError) as refused:
         read(tmp_path, text)
     assert read(tmp_path, text, re.search(r"FILE(#\S+)", str(refused.value))[1]) == hosts
@@ -50,20 +52,20 @@ def test_the_printed_selector_works(tmp_path, text, hosts):
         "rack  ip          gateway\n1     192.0.2.11  192.0.2.1\n1     192.0.2.12",
     ],
 )
-def test_unambiguous_list_needs_no_selector(tmp_path, text):
+def test_unambiguous_host_list_is_read_without_a_column_selector(tmp_path, text):
     assert read(tmp_path, text) == ["192.0.2.11", "192.0.2.12"]
 
 
 @pytest.mark.parametrize(
     "text", ["192.0.2.11", "ip\n192.0.2.11", '["192.0.2.11"]', "IPS=(192.0.2.11)"]
 )
-def test_a_selector_is_never_ignored(tmp_path, text):
+def test_selector_that_names_no_column_or_key_of_the_file_is_rejected(tmp_path, text):
     with pytest.raises(IpListError, match=r"has no named|there is no 'other'"):
         read(tmp_path, text, "#other")
 
 
 @pytest.mark.parametrize("lines", [100, 100_000])
-def test_log_file_is_rejected_with_a_short_message(tmp_path, lines):
+def test_log_file_given_as_a_host_list_is_rejected_with_a_short_message(tmp_path, lines):
     with pytest.raises(IpListError) as refused:
         read(tmp_path, "Dec 31 sshd[7]: Connection closed by 192.0.2.3 port 22\n" * lines)
     assert len(str(refused.value)) < 10_000
@@ -76,14 +78,14 @@ def test_log_file_is_rejected_with_a_short_message(tmp_path, lines):
         '[{"VM name": "one", "Node": "pve1", "IP": "192.0.2.11"}]',
     ],
 )
-def test_a_name_that_may_be_the_hypervisor_is_a_warning(tmp_path, text):
+def test_name_column_that_may_hold_the_hypervisor_name_causes_a_warning(tmp_path, text):
     (tmp_path / "list").write_text(text)
     read_nodes_file("list", tmp_path, mistakes := Mistakes())
     (warning,) = mistakes.warnings
     assert read(tmp_path, text, re.search(r"FILE(#\S+)", warning)[1]) == ["one,192.0.2.11"]
 
 
-def test_all_outputs_are_named_and_none_is_suggested(tmp_path):
+def test_error_for_json_with_several_address_lists_names_all_keys_without_picking_one(tmp_path):
     text = '{"a": ["198.51.100.7"], "b": ["192.0.2.11"], "c": ["192.0.2.12"]}'
     with pytest.raises(IpListError, match=r"'a', 'b' and 'c' .*FILE#NAME,NAME"):
         read(tmp_path, text)
@@ -108,6 +110,6 @@ def test_exports_with_duplicate_columns_or_repeated_headers_are_read(tmp_path, t
     assert read(tmp_path, text, selector) == ["a,192.0.2.2", "b,192.0.2.4"]
 
 
-def test_total_number_of_addresses_is_limited(tmp_path):
+def test_host_list_that_expands_to_millions_of_addresses_is_rejected(tmp_path):
     with pytest.raises(IpListError, match="13,106,800 addresses"):
         read(tmp_path, "\n".join(f"10.{each}.0.0/16" for each in range(200)))

@@ -41,7 +41,7 @@ def refusal(build: Build, **options: object) -> tuple[str, ...]:
     return caught.value.mistakes
 
 
-def test_reference_inventory_of_eight_hosts_is_reproduced(build: Build) -> None:
+def test_eight_addresses_produce_the_expected_host_names_variables_and_groups(build: Build) -> None:
     cluster = build(**ACCEPTANCE)
     hosts = [
         "node10-2",
@@ -73,7 +73,9 @@ def test_reference_inventory_of_eight_hosts_is_reproduced(build: Build) -> None:
     assert cluster.variables == {}
 
 
-def test_etcd_pin_is_suggested_if_more_nodes_could_move_members(build: Build) -> None:
+def test_explicit_etcd_list_is_suggested_if_adding_nodes_could_move_etcd_members(
+    build: Build,
+) -> None:
     cluster = build(**{**ACCEPTANCE, "nodes": EIGHT[:4]})
     assert cluster.groups["etcd"] == ["node10-2", "node20-2", "master20-3"]
     pin = "etcd: [10.10.1.2, 10.20.1.2, 10.20.1.3]"
@@ -95,7 +97,7 @@ def test_single_node_without_other_options_gets_all_roles(build: Build) -> None:
     }
 
 
-def test_the_access_address_is_where_ansible_connects(build: Build) -> None:
+def test_ansible_host_defaults_to_the_access_ip(build: Build) -> None:
     cluster = build(
         nodes=[
             "10.1.1.1,192.168.1.1",
@@ -111,7 +113,7 @@ def test_the_access_address_is_where_ansible_connects(build: Build) -> None:
     assert (second["ansible_host"], second["access_ip"]) == ("h2.example.com", "192.168.1.2")
 
 
-def test_entry_vars_become_host_variables(build: Build) -> None:
+def test_vars_of_a_node_entry_become_host_variables(build: Build) -> None:
     given = {"ansible_port": 2222, "x": "{{ y }}"}
     (host,) = build(nodes=[{"ip": "10.1.1.1", "vars": given}]).hosts
     assert host.given == given
@@ -162,7 +164,9 @@ def test_all_hosts_must_share_an_address_family(build: Build) -> None:
     assert build(nodes=["10.1.1.1", dual, "2001:db8::1"], exclude=["2001:db8::1"]).hosts
 
 
-def test_overlong_name_is_reported_with_its_position(build: Build) -> None:
+def test_host_name_over_63_characters_is_rejected_with_its_position_in_the_list(
+    build: Build,
+) -> None:
     name = "x" * 64
     wrong = "has 64 characters, but the limit for a node name is 63; shorten it"
     assert refusal(build, nodes=["10.1.1.1", f"{name},10.1.1.2"]) == (
@@ -202,7 +206,7 @@ def test_comma_between_two_hosts_is_rejected(build: Build, option: str) -> None:
             {"etcd": 1, "dedicated_control_plane_from": 4},
             "control_plane: [10.1.1.1]\netcd: [10.1.1.1]\nworkers: exclude_control_plane",
         ),
-        # Only etcd can change, so the pin is the same as for the stacked layout.
+        # Only the etcd hosts can change, so the suggestion is the same as for the stacked layout.
         (
             {"control_plane": ["10.1.1.1"], "workers": "all"},
             "etcd: [10.1.1.1, 10.1.1.2, 10.1.1.3]",
@@ -216,21 +220,21 @@ def test_comma_between_two_hosts_is_rejected(build: Build, option: str) -> None:
         ({"layout": "stacked"}, None),
     ],
 )
-def test_pin_lists_the_roles_that_growth_would_change(
+def test_explicit_host_lists_are_suggested_for_each_role_that_adding_nodes_could_change(
     build: Build, options: dict[str, object], pin: str | None
 ) -> None:
     cluster = build(**{"nodes": "10.1.1.1-4", "layout": "auto", **options})
     assert cluster.variables.get("k8n_etcd_pin") == pin
 
 
-def test_exclude_by_address_range_and_name(build: Build) -> None:
+def test_hosts_can_be_excluded_by_address_range_network_or_name(build: Build) -> None:
     cluster = build(
         nodes="10.1.1.1-9", exclude="10.1.1.1 10.1.1.3-5 n7 10.1.1.8/31", naming="n{index}"
     )
     assert names(cluster) == ["n2", "n6"]
 
 
-def test_hosts_can_be_referenced_by_their_role_based_names(build: Build) -> None:
+def test_role_options_can_reference_hosts_by_names_generated_from_their_roles(build: Build) -> None:
     cluster = build(
         nodes="10.1.1.1-5",
         naming="{role}{octet4}",
@@ -244,7 +248,7 @@ def test_hosts_can_be_referenced_by_their_role_based_names(build: Build) -> None
     assert cluster.groups["kube_node"] == ["node1", "node2"]
 
 
-def test_auto_layout_names_the_dedicated_etcd_hosts(build: Build) -> None:
+def test_auto_layout_gives_dedicated_etcd_hosts_the_etcd_name_prefix(build: Build) -> None:
     cluster = build(nodes="10.1.1.1-60", layout="auto", control_plane=2, naming="{role}{index}")
     assert names(cluster)[:6] == ["etcd1", "etcd2", "etcd3", "cp4", "cp5", "node6"]
     assert cluster.groups["etcd"] == ["etcd1", "etcd2", "etcd3"]
@@ -252,7 +256,7 @@ def test_auto_layout_names_the_dedicated_etcd_hosts(build: Build) -> None:
     assert cluster.groups["kube_node"][:3] == ["cp4", "cp5", "node6"]
 
 
-def test_auto_layout_dedicates_the_control_plane_from_200_hosts(build: Build) -> None:
+def test_auto_layout_removes_control_plane_hosts_from_kube_node_at_200_hosts(build: Build) -> None:
     cluster = build(nodes="10.1.1.1-200", layout="auto", control_plane=2)
     assert len(cluster.groups["kube_node"]) == 195
     assert build(nodes="10.1.1.1-199", layout="auto").groups["kube_node"][0] == "node-10-1-1-4"
@@ -283,7 +287,7 @@ def test_local_connection_is_used_for_the_control_node_only_if_enabled(build: Bu
     assert all("ansible_connection" not in host.variables for host in never.hosts)
 
 
-def test_two_addresses_of_the_control_node_are_rejected(build: Build) -> None:
+def test_control_node_listed_under_two_addresses_is_rejected(build: Build) -> None:
     assert refusal(
         build,
         nodes=["10.1.1.1-2", "10.2.1.1"],
@@ -295,7 +299,9 @@ def test_two_addresses_of_the_control_node_are_rejected(build: Build) -> None:
     )
 
 
-def test_nodes_and_nodes_file_override_the_environment(build: Build, tmp_path: Path) -> None:
+def test_nodes_and_nodes_file_options_override_the_k8n_nodes_environment_variable(
+    build: Build, tmp_path: Path
+) -> None:
     (tmp_path / "nodes.txt").write_text("10.1.1.1\n10.1.1.2 # second\n", encoding="utf-8")
     from_file = build(nodes_file="nodes.txt", folder=tmp_path, environment="10.9.9.9")
     assert from_file == build(environment="10.1.1.1, 10.1.1.2")
@@ -322,7 +328,7 @@ def test_excluding_all_nodes_is_rejected(build: Build) -> None:
     )
 
 
-def test_octet_placeholder_is_rejected_for_ipv6(build: Build) -> None:
+def test_octet_placeholder_in_the_naming_pattern_is_rejected_for_ipv6_hosts(build: Build) -> None:
     assert refusal(build, nodes="2001:db8::1-2001:db8::3", naming="n{octet4}") == (
         "nodes, word 1: 2001:db8::1 is IPv6, so the naming pattern cannot use its octets; use {ip} in the pattern "
         "or give the host a name (2 more like it in this entry)",
@@ -377,20 +383,22 @@ def test_all_kinds_of_error_are_reported_together(build: Build, tmp_path: Path) 
     )
 
 
-def test_counts_are_not_checked_if_the_node_list_has_errors(build: Build) -> None:
+def test_etcd_and_control_plane_counts_are_not_checked_if_the_node_list_has_errors(
+    build: Build,
+) -> None:
     assert refusal(build, nodes="10.1.1.1 10.1.1.2 10.1.1", etcd=3, control_plane=3) == (
         "nodes, word 3: '10.1.1' is not an IP address (Expected 4 octets in '10.1.1')",
     )
     assert len(refusal(build, nodes="10.1.1.1 10.1.1.2", etcd=3, control_plane=3)) == 2
 
 
-def test_an_even_etcd_may_be_allowed(build: Build) -> None:
+def test_even_number_of_etcd_members_is_accepted_only_with_allow_even_etcd(build: Build) -> None:
     cluster = build(nodes="10.1.1.1-4", etcd=2, allow_even_etcd=True)
     assert cluster.groups["etcd"] == ["node-10-1-1-1", "node-10-1-1-2"]
     assert len(refusal(build, nodes="10.1.1.1-4", etcd=["10.1.1.1", "10.1.1.2"])) == 1
 
 
-def test_pattern_that_produces_duplicate_names_is_rejected(build: Build) -> None:
+def test_naming_pattern_that_produces_duplicate_host_names_is_rejected(build: Build) -> None:
     assert refusal(build, nodes="10.1.1.5 10.2.1.5", naming="n{octet4}") == (
         "nodes, word 2: 10.2.1.5 gets the name 'n5', which 10.1.1.5 (nodes, word 1) already uses; name"
         " one of them explicitly, or add {ip} or more octets to the naming pattern",
@@ -420,6 +428,8 @@ def test_groups_match_kubesprays_inventory_builder_at_each_size(build: Build, to
     }
 
 
-def test_invalid_allow_even_etcd_does_not_allow_an_even_count(build: Build) -> None:
+def test_non_boolean_allow_even_etcd_is_rejected_and_does_not_permit_an_even_count(
+    build: Build,
+) -> None:
     found = refusal(build, nodes="10.1.1.1-4", etcd=2, allow_even_etcd="yes")
     assert [mistake.partition(":")[0] for mistake in found] == ["allow_even_etcd", "etcd"]

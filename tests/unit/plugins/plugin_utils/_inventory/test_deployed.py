@@ -40,7 +40,7 @@ def roles(cluster: Cluster) -> list[list[str]]:
 
 @pytest.mark.parametrize("nodes", [GROWN, sorted(GROWN), GROWN[::-1]], ids=["end", "sort", "turn"])
 @pytest.mark.parametrize("layout", ["stacked", "auto"])
-def test_growing_or_reordering_the_list_keeps_the_deployed_roles(
+def test_adding_or_reordering_nodes_does_not_move_deployed_etcd_or_control_plane_roles(
     build: Build, tmp_path: Path, nodes: list[str], layout: str
 ) -> None:
     options = {"layout": layout, "control_plane": 2, "dedicated_etcd_from": 5}
@@ -56,7 +56,9 @@ def test_growing_or_reordering_the_list_keeps_the_deployed_roles(
     assert "k8n_etcd_pin" not in grown.variables
 
 
-def test_growing_to_three_hosts_adds_no_etcd_members(build: Build, tmp_path: Path) -> None:
+def test_growing_a_deployed_single_node_cluster_to_three_hosts_adds_no_etcd_members(
+    build: Build, tmp_path: Path
+) -> None:
     record(tmp_path, build(nodes=FIRST[:1]))
 
     assert build(nodes=FIRST, folder=tmp_path).groups["etcd"] == ["node-10-0-1-11"]
@@ -78,7 +80,9 @@ def test_explicit_host_lists_override_the_deployed_roles(build: Build, tmp_path:
     ]
 
 
-def test_changing_a_count_requires_an_explicit_host_list(build: Build, tmp_path: Path) -> None:
+def test_changing_the_deployed_etcd_or_control_plane_count_requires_an_explicit_host_list(
+    build: Build, tmp_path: Path
+) -> None:
     record(tmp_path, build(nodes=FIRST, control_plane=1))
 
     assert refusal(build, nodes=GROWN, folder=tmp_path, control_plane=3, etcd=5) == (
@@ -125,7 +129,9 @@ def test_renaming_a_deployed_host_is_rejected(build: Build, tmp_path: Path) -> N
 @pytest.mark.parametrize(
     "workers", ["all", "exclude_control_plane", "exclude_etcd", "exclude_both"]
 )
-def test_deployed_workers_setting_is_kept(build: Build, tmp_path: Path, workers: str) -> None:
+def test_workers_option_defaults_to_the_value_that_the_cluster_was_deployed_with(
+    build: Build, tmp_path: Path, workers: str
+) -> None:
     first = build(nodes=GROWN, workers=workers, layout="auto")
     record(tmp_path, first)
 
@@ -188,7 +194,9 @@ def test_corrupt_state_file_is_rejected(build: Build, tmp_path: Path, text: str,
     )
 
 
-def test_newer_state_file_needs_a_newer_collection(build: Build, tmp_path: Path) -> None:
+def test_state_file_with_a_newer_format_is_rejected_with_advice_to_update_the_collection(
+    build: Build, tmp_path: Path
+) -> None:
     (tmp_path / ".k8n").mkdir()
     (tmp_path / deployed.FILE).write_text('{"version": 2}')
     (mistake,) = refusal(build, nodes=FIRST, folder=tmp_path)
@@ -229,7 +237,9 @@ def test_worker_names_and_etcd_member_names_are_preserved(build: Build, tmp_path
         build(nodes=[*GROWN[:-1], "other,10.0.0.5"], folder=tmp_path)
 
 
-def test_removed_host_is_tracked_while_it_is_still_in_the_cluster() -> None:
+def test_host_removed_from_the_inventory_stays_in_the_state_file_while_it_is_in_the_cluster() -> (
+    None
+):
     one, two, three = (deployed.Member(name, f"10.0.0.{name[1]}") for name in ("n1", "n2", "n3"))
     before = deployed.Deployed((one,), (one,), "all", (one, two, three))
     assert deployed.leaving(before, ["n1"], ["n1", "n3"]) == (three,)
@@ -251,7 +261,7 @@ def test_recorded_kubespray_version_changes_only_on_install_or_upgrade(
     assert deployed.versions("", "2.31.0", None, False) == {"kubespray": "2.31.0"}
 
 
-def test_settings_are_keyed_by_kubespray_variable_names() -> None:
+def test_cluster_settings_are_stored_under_kubespray_variable_names() -> None:
     assert deployed.settings("c", None, "crio", ["10.0.0.0/18", "fd00::/108"], ["fd01::/64"]) == {
         "cluster_name": "c",
         "container_manager": "crio",

@@ -50,11 +50,11 @@ def entry(
         ("-node1", Entry("-node1", None, None)),
     ],
 )
-def test_valid_entries_are_parsed(word: str, expected: Entry) -> None:
+def test_address_range_and_named_host_entries_are_parsed(word: str, expected: Entry) -> None:
     assert parse_entry(word) == expected
 
 
-def test_network_entry_spans_its_first_to_last_address() -> None:
+def test_cidr_entry_spans_the_first_to_the_last_address_of_the_network() -> None:
     network = ip_network("10.1.1.0/29")
     assert parse_entry("10.1.1.0/29") == Entry(
         None, ip_address("10.1.1.0"), ip_address("10.1.1.7"), network=network
@@ -146,7 +146,7 @@ FORMS = (
         ),
     ],
 )
-def test_invalid_entries_are_rejected(word: str, message: str) -> None:
+def test_malformed_host_entry_is_rejected_with_an_explanation(word: str, message: str) -> None:
     with pytest.raises(EntryError) as caught:
         parse_entry(word)
     assert str(caught.value) == message
@@ -184,15 +184,17 @@ def test_invalid_entries_are_rejected(word: str, message: str) -> None:
         ("10.1.1.1;", f"'10.1.1.1;' is not a valid host entry; expected one of: {FORMS}"),
     ],
 )
-def test_entry_without_an_address_gets_a_specific_hint(word: str, message: str) -> None:
+def test_host_entry_that_is_not_a_plain_address_gets_a_hint_for_the_likely_mistake(
+    word: str, message: str
+) -> None:
     assert parse_entry(word) == Entry(word, None, None)
     assert explain_bare_name(word) == message
 
 
-def test_parse_address_rejects_a_name() -> None:
+def test_host_name_is_rejected_where_an_ip_address_is_required() -> None:
     with pytest.raises(EntryError, match=r"^'node1' is not an IP address$"):
         parse_address("node1")
 
 
-def test_parse_network_accepts_ipv6() -> None:
+def test_ipv6_cidr_is_parsed_as_a_network() -> None:
     assert parse_network("2001:db8::/64") == ip_network("2001:db8::/64")

@@ -47,7 +47,7 @@ def elects(side: list[int] | tuple[int, ...], members: int) -> bool:
 
 
 @pytest.mark.parametrize("members", range(1, 10))
-def test_formulas_hold_for_every_network_partition(members: int) -> None:
+def test_computed_quorum_matches_raft_majority_in_every_network_partition(members: int) -> None:
     everyone = list(range(members))
     halves = 0
     for sides in partitions(everyone):
@@ -60,7 +60,9 @@ def test_formulas_hold_for_every_network_partition(members: int) -> None:
 
 
 @pytest.mark.parametrize("members", range(1, 10))
-def test_formulas_hold_for_every_loss_of_members(members: int) -> None:
+def test_computed_fault_tolerance_matches_raft_majority_for_every_set_of_lost_members(
+    members: int,
+) -> None:
     names = [f"n{number}" for number in range(members)]
     for count in range(1, members + 1):
         for away in combinations(range(members), count):
@@ -83,7 +85,7 @@ def test_even_count_tolerates_no_more_failures_than_one_member_fewer(members: in
     assert _quorum.majority(members) == _quorum.majority(members - 1) + 1
 
 
-def test_explanation_of_an_even_count_gives_the_figures() -> None:
+def test_explanation_of_an_even_member_count_states_quorum_and_fault_tolerance() -> None:
     assert _quorum.explain_even(4) == (
         "4 etcd members are an even number: quorum is 3, so they survive the loss of 1; 3 with a quorum of 2 "
         "survive the loss of 1 just as well. The extra member adds a copy of the data but no fault tolerance. Each "
@@ -92,7 +94,7 @@ def test_explanation_of_an_even_count_gives_the_figures() -> None:
     )
 
 
-def test_outcome_is_computed_for_each_zone_and_member_pair() -> None:
+def test_effect_on_quorum_is_computed_for_the_loss_of_each_zone_and_each_member_pair() -> None:
     quorum = Quorum(("n1", "n4", "n2"), ZONES)
     assert quorum.zones == {
         "z1": _quorum.Outcome(("n1", "n4"), _quorum.LOSES, _quorum.CUT_OFF),
@@ -101,7 +103,7 @@ def test_outcome_is_computed_for_each_zone_and_member_pair() -> None:
     assert [pair.members for pair in quorum.pairs] == [("n1", "n4"), ("n1", "n2"), ("n4", "n2")]
 
 
-def test_proposed_placement_survives_any_zone_loss_with_few_moves() -> None:
+def test_proposed_etcd_placement_survives_any_zone_loss_and_moves_few_members() -> None:
     quorum = Quorum(("n1", "n4", "n2"), ZONES)
     best = _quorum.propose(quorum, ZONES, ["n1"])
     assert best is not None
@@ -111,14 +113,14 @@ def test_proposed_placement_survives_any_zone_loss_with_few_moves() -> None:
     assert _quorum.propose(best, ZONES, ["n1"]) is None
 
 
-def test_no_placement_is_proposed_within_a_single_zone() -> None:
+def test_no_other_etcd_placement_is_proposed_if_all_hosts_are_in_one_zone() -> None:
     zones = dict.fromkeys(("a", "b", "c"), "z")
     quorum = Quorum(("a", "b", "c"), zones)
     assert _quorum.propose(quorum, zones, ["a"]) is None
     assert _quorum_check.check(quorum, None, None, False, []) == []
 
 
-def test_even_count_blocks_unless_allowed() -> None:
+def test_even_number_of_etcd_members_fails_the_check_unless_explicitly_allowed() -> None:
     zones = dict.fromkeys(("a", "b"), "z")
     quorum = Quorum(("a", "b"), zones)
     best = _quorum.propose(quorum, zones, ["a"])
@@ -150,13 +152,13 @@ def test_even_count_blocks_unless_allowed() -> None:
         ),
     ],
 )
-def test_placement_fix_depends_on_the_inventory_type(
+def test_suggested_etcd_placement_names_the_plugin_option_or_the_inventory_group(
     members: list[str], group: str | None, said: str
 ) -> None:
     assert _quorum_check.placed("etcd", members, group) == said
 
 
-def test_avoidable_quorum_loss_with_one_zone_warns() -> None:
+def test_check_warns_if_one_zone_outage_would_lose_quorum_and_a_better_placement_exists() -> None:
     quorum = Quorum(("n1", "n4", "n7"), ZONES)
     best = _quorum.propose(quorum, ZONES, ["n1"])
     assert best is not None
@@ -177,7 +179,7 @@ def test_avoidable_quorum_loss_with_one_zone_warns() -> None:
     )
 
 
-def test_fix_for_two_members_does_not_suggest_redefining_zones() -> None:
+def test_advice_for_two_etcd_members_does_not_suggest_redefining_zones() -> None:
     zones = {"a": "z1", "b": "z2", "c": "z3"}
     quorum = Quorum(("a", "b"), zones)
     found = _quorum_check.check(quorum, _quorum.propose(quorum, zones, ["a"]), "Do it", True, [])
@@ -186,7 +188,7 @@ def test_fix_for_two_members_does_not_suggest_redefining_zones() -> None:
     ]
 
 
-def test_zone_loss_is_unknown_if_a_members_zone_is_unknown() -> None:
+def test_zone_outage_check_is_inconclusive_if_the_zone_of_a_member_is_unknown() -> None:
     zones = {"a": "z1", "b": _quorum.UNKNOWN, "c": _quorum.UNKNOWN}
     assert _quorum_check.check(Quorum(("a", "b", "c"), zones), None, None, False, []) == [
         Unknown("zone_loss", "The zone of b, c is not known.")
@@ -205,7 +207,7 @@ def test_hosts_with_unknown_zones_are_not_one_failure_domain() -> None:
     assert list(known.fatal_zones) == ["z1"]
 
 
-def test_unpinned_members_warn() -> None:
+def test_check_warns_if_adding_a_node_could_change_which_hosts_run_etcd() -> None:
     quorum = Quorum(("a",), {"a": "z"})
     assert problem_of(quorum, pin="etcd: [a]\ncontrol_plane: [a]") == warn(
         "etcd_not_pinned",
@@ -226,7 +228,7 @@ def test_unpinned_members_warn() -> None:
         ({}, "", "unknown"),
     ],
 )
-def test_a_zone_is_named_or_the_subnet_of_the_address(
+def test_zone_of_a_host_is_its_k8n_zone_variable_or_else_its_subnet(
     variables: dict[str, str], address: str, zone: str
 ) -> None:
     assert _quorum.address_of(variables) == address

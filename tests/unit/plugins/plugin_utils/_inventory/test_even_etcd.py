@@ -7,7 +7,7 @@ from __future__ import annotations
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.even import explain_even
 
 
-def test_message_for_four_members_suggests_three_or_five() -> None:
+def test_error_for_four_etcd_members_suggests_three_or_five() -> None:
     assert explain_even(4, 8, False) == (
         "4 etcd members are an even number: quorum is 3, so they survive the loss of 1;"
         " 3 with a quorum of 2 survive the loss of 1 just as well. The extra member adds no fault tolerance, "
@@ -16,7 +16,7 @@ def test_message_for_four_members_suggests_three_or_five() -> None:
     )
 
 
-def test_message_for_two_listed_of_two_hosts_suggests_one() -> None:
+def test_error_for_two_etcd_members_in_a_two_host_cluster_suggests_one() -> None:
     assert explain_even(2, 2, True) == (
         "2 etcd members are an even number: quorum is 2, so they survive the loss of 0;"
         " 1 with a quorum of 1 survives the loss of 0 just as well. The extra member adds no fault tolerance, "
@@ -25,5 +25,5 @@ def test_message_for_two_listed_of_two_hosts_suggests_one() -> None:
     )
 
 
-def test_message_for_listed_members_suggests_more_if_hosts_allow() -> None:
+def test_error_for_four_listed_etcd_members_suggests_five_if_there_are_enough_hosts() -> None:
     assert "; list 3 or 5 of the hosts, or allow_even_etcd" in explain_even(4, 5, True)

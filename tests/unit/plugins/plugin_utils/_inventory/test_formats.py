@@ -77,7 +77,9 @@ def read(build, tmp_path, monkeypatch):
         (f"{A} db1.dc-1.example.com", [f"db1.dc-1.example.com,{A}"]),
     ],
 )
-def test_each_format_gives_the_same_inventory_as_a_plain_list(build, read, text, plain):
+def test_csv_json_yaml_and_shell_host_lists_give_the_same_inventory_as_a_plain_list(
+    build, read, text, plain
+):
     expected = build(nodes=plain)
     for end, encoding in (("\n", "utf-8-sig"), ("\r\n", "utf-16"), ("\r", "cp1252")):
         assert read(text.replace("\n", end), encoding) == expected
@@ -118,13 +120,13 @@ def test_each_format_gives_the_same_inventory_as_a_plain_list(build, read, text,
         (f"[all]\none ansible_host={A}", "this is an Ansible inventory"),
     ],
 )
-def test_no_host_is_guessed_or_dropped(read, text, error):
+def test_ambiguous_or_malformed_host_list_is_rejected_instead_of_guessed(read, text, error):
     with pytest.raises(IpListError, match=re.escape(error)):
         read(text)
 
 
 @pytest.mark.parametrize("text", [f"{A}\t{C}\n{B}\t{D}", f"one,{A}, {C}\ntwo,{B}, {D}"])
-def test_plain_list_that_looks_like_columns_is_flagged(read, text):
+def test_plain_list_that_looks_like_two_address_columns_warns_and_is_rejected_by_init(read, text):
     cluster = read(text)
     assert len(cluster.hosts) == 4
     assert re.match("list, line 1: .*address columns.*ip,access_ip", *cluster.warnings)
@@ -132,7 +134,7 @@ def test_plain_list_that_looks_like_columns_is_flagged(read, text):
         nodes.entries("./list")
 
 
-def test_ignored_columns_that_look_significant_warn(read):
+def test_ignored_csv_column_that_may_hold_roles_or_host_names_causes_a_warning(read):
     assert read(f"Rechner,ip,Role\none,{A},worker").warnings == (
         "list, line 1: the column 'Role' is ignored; set control_plane, etcd and workers in the inventory instead",
         "list, line 1: the column 'Rechner' is ignored; if it holds the hostnames, rename it to name",
@@ -143,12 +145,12 @@ def test_ignored_columns_that_look_significant_warn(read):
 
 
 @pytest.mark.parametrize("text", [json.dumps([A, B]), f"declare -a IPS=({A} {B})"])
-def test_json_and_bash_array_literals_work_in_variables(build, text):
+def test_k8n_nodes_accepts_a_json_list_or_a_bash_array_declaration(build, text):
     assert nodes.entries(text) == [A, B]
     assert build(environment=text) == build(nodes=[A, B])
 
 
-def test_bare_word_is_a_file_only_if_it_does_not_resolve(read, monkeypatch):
+def test_k8n_nodes_word_is_read_as_a_file_name_only_if_dns_cannot_resolve_it(read, monkeypatch):
     """DNS is mocked."""
     read(A)
     monkeypatch.setattr(names, "look_up", lambda _name: [B])
@@ -166,7 +168,7 @@ def released_words(text):
     return [word for line in lines for word in re.split(r",?\s+|,$", line) if word]
 
 
-def test_valid_lists_keep_their_meaning(build, read):
+def test_node_lists_valid_in_release_0_1_still_give_the_same_inventory(build, read):
     """Names and comments are chosen to resemble the other formats."""
     rng = random.Random(1)
     comments = [

@@ -9,7 +9,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.hosts_file 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import address
 
 
-def test_each_host_gets_a_line_with_its_preferred_address() -> None:
+def test_each_host_gets_an_etc_hosts_line_with_its_preferred_address() -> None:
     hostvars = {
         "n1": {"ip": "10.1.1.1", "ansible_host": "192.0.2.1"},
         "db1.example.org": {"access_ip": "2001:DB8::1", "ip": "10.1.1.2"},
@@ -41,7 +41,7 @@ def test_each_host_gets_a_line_with_its_preferred_address() -> None:
         ("a\nb", {"ip": "192.0.2.1"}, "'a\\nb' is not the name of a host"),
     ],
 )  # fmt: skip
-def test_invalid_address_or_name_gets_an_error_instead_of_a_line(
+def test_invalid_address_or_host_name_gives_an_error_instead_of_an_etc_hosts_line(
     host: str, variables: dict[str, object], mistake: str
 ) -> None:
     assert lines([host], {host: variables}) == ([], [mistake])
@@ -54,5 +54,7 @@ def test_invalid_address_or_name_gets_an_error_instead_of_a_line(
         ("fe80::1%eth0", None), ("", None), (None, None), (1, None), ([], None), ("n1", None),
     ],
 )  # fmt: skip
-def test_address_is_normalised_or_rejected(value: object, known: str | None) -> None:
+def test_valid_ip_address_is_normalised_and_any_other_value_gives_none(
+    value: object, known: str | None
+) -> None:
     assert address(value) == known

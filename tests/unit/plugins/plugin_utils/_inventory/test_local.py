@@ -21,29 +21,33 @@ def nonlocal_bind(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return switch
 
 
-def test_the_loopback_addresses_are_this_machine(nonlocal_bind: Path) -> None:
+def test_loopback_addresses_are_detected_as_local(nonlocal_bind: Path) -> None:
     assert is_this_machine("127.0.0.1")
     assert is_this_machine("127.1.2.3")
 
 
-def test_detection_works_without_the_nonlocal_bind_sysctl(nonlocal_bind: Path) -> None:
+def test_local_address_is_detected_if_the_ip_nonlocal_bind_sysctl_is_missing(
+    nonlocal_bind: Path,
+) -> None:
     nonlocal_bind.unlink()
     assert is_this_machine("127.1.2.3")
 
 
-def test_source_address_decides_if_nonlocal_bind_is_enabled(nonlocal_bind: Path) -> None:
+def test_with_ip_nonlocal_bind_an_address_is_local_only_if_it_is_its_own_source_address(
+    nonlocal_bind: Path,
+) -> None:
     nonlocal_bind.write_text("1\n", encoding="ascii")
     assert is_this_machine("127.0.0.1")
     # The kernel's source address for 127.1.2.3 is 127.0.0.1, so the two do not match.
     assert not is_this_machine("127.1.2.3")
 
 
-def test_a_documentation_address_is_another_machine(nonlocal_bind: Path) -> None:
+def test_address_not_assigned_to_this_machine_is_not_local(nonlocal_bind: Path) -> None:
     assert not is_this_machine("198.51.100.77")
     assert not is_this_machine("2001:db8::77")
 
 
-def test_unsupported_address_family_means_another_machine(
+def test_address_is_not_local_if_the_kernel_does_not_support_its_family(
     nonlocal_bind: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def refuse(*args: object) -> socket.socket:

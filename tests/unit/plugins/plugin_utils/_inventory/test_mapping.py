@@ -25,7 +25,7 @@ def read(data: dict[object, object]) -> Node:
     return node
 
 
-def test_all_mapping_keys_are_read() -> None:
+def test_node_entry_written_as_a_mapping_supports_all_documented_keys() -> None:
     node = read(
         {
             "ip": "10.1.1.1",
@@ -55,13 +55,13 @@ def test_access_addresses_default_to_ip_and_ip6() -> None:
     assert (node.access_ip, node.access_ip6) == (node.ip, node.ip6)
 
 
-def test_an_ipv6_address_in_ip_is_ip6() -> None:
+def test_ipv6_address_given_as_ip_is_moved_to_ip6() -> None:
     node = read({"ip": "2001:db8::1", "access_ip": "2001:db8:1::1"})
     assert (node.ip, node.access_ip) == (None, None)
     assert (str(node.ip6), str(node.access_ip6)) == ("2001:db8::1", "2001:db8:1::1")
 
 
-def test_null_value_counts_as_unset() -> None:
+def test_null_value_in_a_node_entry_is_treated_as_unset() -> None:
     assert read({"ip": "10.1.1.1", "name": None, "vars": None}).variables == {}
 
 
@@ -155,7 +155,7 @@ def test_ansible_host_accepts_addresses_names_and_aliases(target: str) -> None:
         ),
     ],
 )
-def test_all_errors_in_a_mapping_are_reported(
+def test_all_errors_in_a_node_entry_mapping_are_reported(
     data: dict[object, object], messages: list[str]
 ) -> None:
     with pytest.raises(IpListError) as caught:

@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import s
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import describe, did_you_mean
 
 
-def test_one_mistake_is_one_sentence() -> None:
+def test_single_inventory_error_is_shown_without_numbering() -> None:
     mistakes = Mistakes()
     mistakes.add("nodes, item 2", "no")
     with pytest.raises(IpListError) as caught:
@@ -22,7 +22,7 @@ def test_one_mistake_is_one_sentence() -> None:
     assert str(caught.value) == "nodes, item 2: no"
 
 
-def test_several_mistakes_are_numbered_lines() -> None:
+def test_several_inventory_errors_are_shown_as_a_numbered_list() -> None:
     mistakes = Mistakes()
     mistakes.add("nodes, item 2", "no")
     mistakes.add("etcd", "never")
@@ -33,11 +33,11 @@ def test_several_mistakes_are_numbered_lines() -> None:
     assert caught.value.mistakes == ("nodes, item 2: no", "etcd: never")
 
 
-def test_no_mistake_raises_nothing() -> None:
+def test_no_exception_is_raised_if_no_error_was_collected() -> None:
     Mistakes().raise_if_any()
 
 
-def test_address_mistakes_are_reported_once_for_each_entry() -> None:
+def test_address_errors_are_grouped_into_one_message_per_node_entry() -> None:
     mistakes = Mistakes()
     found = AddressMistakes(mistakes)
     found.add("nodes, item 1", "10.1.1.1 is bad")
@@ -67,11 +67,13 @@ def test_address_mistakes_are_reported_once_for_each_entry() -> None:
         (b"x", "another type (b'x')"),
     ],
 )
-def test_describe_names_the_type_and_value(value: object, expected: str) -> None:
+def test_error_messages_describe_a_value_by_its_type_and_content(
+    value: object, expected: str
+) -> None:
     assert describe(value) == expected
 
 
-def test_show_truncates_long_values() -> None:
+def test_long_values_are_truncated_in_error_messages() -> None:
     assert show("x" * 58) == repr("x" * 58)
     assert show("x" * 59) == "'" + "x" * 59 + "..."
 

@@ -28,7 +28,7 @@ RULE = (
         f"{'x' * 31}.{'y' * 31}",
     ],
 )
-def test_valid_names_are_accepted(name: str) -> None:
+def test_rfc_1123_host_names_of_up_to_63_characters_are_accepted(name: str) -> None:
     assert name_mistake(name) == ""
 
 
@@ -60,6 +60,6 @@ def test_invalid_names_are_rejected_with_a_suggestion(name: str, message: str) -
     assert name_mistake(name) == message
 
 
-def test_suggested_name_keeps_the_dns_labels() -> None:
+def test_suggested_host_name_is_lower_case_and_preserves_the_dots() -> None:
     assert nearest_name("My Host.Example.COM") == "my-host.example.com"
     assert nearest_name("...") == ""

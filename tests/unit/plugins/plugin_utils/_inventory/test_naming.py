@@ -48,14 +48,16 @@ def nodes(*words: str) -> list[Node]:
         ("{zone}-x", "worker", "Rack_A/1", "rack-a-1-x"),
     ],
 )
-def test_placeholders_are_expanded(pattern: str, role: str, zone: str, name: str) -> None:
+def test_naming_pattern_placeholders_are_expanded_into_the_host_name(
+    pattern: str, role: str, zone: str, name: str
+) -> None:
     node = nodes("10.1.1.1", "10.20.1.4")[1]
     naming = read(pattern)
     assert naming.fits(node)
     assert naming.name(node, role, zone) == name
 
 
-def test_explicit_name_overrides_the_pattern() -> None:
+def test_explicit_host_name_overrides_the_naming_pattern() -> None:
     (node,) = nodes("db1,10.1.1.1")
     assert read("n{index}").name(node, "worker", "z") == "db1"
 
@@ -66,14 +68,14 @@ def test_ip_placeholder_expands_ipv6_in_full() -> None:
     assert name == "node-2001-0db8-0000-0000-0000-0000-0000-0001"
 
 
-def test_ipv6_has_no_octets() -> None:
+def test_octet_placeholders_cannot_name_an_ipv6_host() -> None:
     named, bare = nodes("db1,2001:db8::1", "2001:db8::2")
     naming = read("n{octet4}")
     assert naming.fits(named)
     assert not naming.fits(bare)
 
 
-def test_uses_role_detects_the_role_placeholder() -> None:
+def test_naming_pattern_depends_on_the_role_only_if_it_has_the_role_placeholder() -> None:
     assert read("{role}-{ip}").uses_role
     assert not read("node-{ip}").uses_role
 
@@ -150,7 +152,7 @@ def test_invalid_patterns_and_role_names_are_reported(
     assert read_naming(pattern, role_names, Mistakes()) is None
 
 
-def test_duplicate_name_is_reported() -> None:
+def test_two_hosts_with_the_same_generated_name_are_rejected() -> None:
     first, second = nodes("10.1.1.1", "10.2.1.1")
     mistakes = Mistakes()
     names = Names(mistakes)
@@ -165,7 +167,7 @@ def test_duplicate_name_is_reported() -> None:
     )
 
 
-def test_invalid_names_of_a_pattern_are_reported_once() -> None:
+def test_naming_pattern_that_generates_many_invalid_names_gives_one_error() -> None:
     mistakes = Mistakes()
     names = Names(mistakes)
     for number, node in enumerate(nodes("10.1.1.1", "10.1.1.2", "10.1.1.3")):

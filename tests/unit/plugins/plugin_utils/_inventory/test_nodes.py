@@ -72,7 +72,7 @@ def test_ipv6_network_expands_to_its_usable_addresses(prefix: int) -> None:
     assert [node.ip6 for node in read(str(network))] == list(network.hosts())
 
 
-def test_only_addresses_from_a_network_entry_are_marked_inside() -> None:
+def test_only_addresses_within_a_cidr_entry_are_flagged_as_known_usable_host_addresses() -> None:
     assert [node.inside for node in read("10.1.1.0/30", "10.1.1.8-9", "10.1.1.0/32")] == [
         True,
         True,
@@ -90,7 +90,7 @@ def test_range_is_limited_to_65536_addresses() -> None:
     )
 
 
-def test_a_huge_network_is_refused_at_once() -> None:
+def test_network_with_over_65536_addresses_is_rejected_without_being_expanded() -> None:
     assert refusal("10.0.0.0/8", "2001:db8::/32")[0] == (
         "item 1: '10.0.0.0/8' is 16,777,214 addresses, more than the 65,536 that one entry may"
         " hold; list only the addresses of actual hosts, or several smaller entries"
@@ -122,7 +122,7 @@ def test_special_purpose_addresses_are_rejected(word: str, address: str, label: 
     )
 
 
-def test_every_wrong_entry_is_reported_and_the_others_are_kept() -> None:
+def test_every_invalid_entry_is_reported_and_the_valid_ones_are_still_parsed() -> None:
     mistakes = Mistakes()
     items = [Item("a", "10.1.1.1"), Item("b", "x"), Item("c", "Y,10.1.1.2"), Item("d", "10.1.1.3")]
     assert [str(node.ip) for node in read_nodes(items, mistakes)] == ["10.1.1.1", "10.1.1.3"]
@@ -131,7 +131,7 @@ def test_every_wrong_entry_is_reported_and_the_others_are_kept() -> None:
     assert [mistake.partition(":")[0] for mistake in caught.value.mistakes] == ["b", "c"]
 
 
-def test_node_lists_its_own_and_access_addresses() -> None:
+def test_node_lists_its_bind_addresses_before_its_access_addresses() -> None:
     (node,) = read({"ip": "10.1.1.1", "ip6": "2001:db8::1", "access_ip": "10.9.1.1"})
     assert [str(address) for address in node.own] == ["10.1.1.1", "2001:db8::1"]
     assert [str(address) for address in node.addresses] == ["10.1.1.1", "2001:db8::1", "10.9.1.1"]

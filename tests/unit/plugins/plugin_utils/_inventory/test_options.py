@@ -74,19 +74,21 @@ def test_every_documented_option_is_read(defaults: dict[str, object]) -> None:
         (WORKERS, "V(all), V(exclude_control_plane), V(exclude_etcd) and V(exclude_both)"),
     ],
 )
-def test_the_choices_are_those_of_the_documentation(choices: tuple[str, ...], text: str) -> None:
+def test_accepted_option_choices_match_the_plugin_documentation(
+    choices: tuple[str, ...], text: str
+) -> None:
     plugin = Path(__file__).parents[5] / "plugins" / "inventory" / "ip_list.py"
     documented = " ".join(plugin.read_text(encoding="utf-8").split())
     assert " ".join(text.split()) in documented
     assert all(choice in documented for choice in choices)
 
 
-def test_count_may_be_a_string(defaults: dict[str, object]) -> None:
+def test_control_plane_and_etcd_counts_may_be_given_as_strings(defaults: dict[str, object]) -> None:
     options = read(defaults, control_plane="2", etcd=" 5 ")
     assert (options.control_plane, options.etcd) == (2, 5)
 
 
-def test_host_lists_are_passed_on_unparsed(defaults: dict[str, object]) -> None:
+def test_host_lists_in_role_options_are_stored_unparsed(defaults: dict[str, object]) -> None:
     options = read(defaults, control_plane=["a"], etcd="a b", workers=["c"])
     assert (options.control_plane, options.etcd) == (Entries(["a"]), Entries("a b"))
     assert options.workers == Entries(["c"])
@@ -94,16 +96,18 @@ def test_host_lists_are_passed_on_unparsed(defaults: dict[str, object]) -> None:
     assert read(defaults, workers="10.1.1.1").workers == Entries("10.1.1.1")
 
 
-def test_role_names_are_merged(defaults: dict[str, object]) -> None:
+def test_partial_role_names_option_is_merged_with_the_defaults(defaults: dict[str, object]) -> None:
     options = read(defaults, role_names={"control_plane": "master"})
     assert options.role_names == {"control_plane": "master", "etcd": "etcd", "worker": "node"}
 
 
-def test_null_option_counts_as_unset(defaults: dict[str, object]) -> None:
+def test_option_set_to_null_gets_its_default_value(defaults: dict[str, object]) -> None:
     assert read(defaults, etcd=None, zones=None, workers=None, naming=None) == read(defaults)
 
 
-def test_environment_supplies_nodes_only_if_the_file_does_not(defaults: dict[str, object]) -> None:
+def test_k8n_nodes_environment_variable_is_used_only_if_the_inventory_lists_no_nodes(
+    defaults: dict[str, object],
+) -> None:
     defaults = {**defaults, "nodes": "10.1.1.1"}
     assert read(defaults).nodes == "10.1.1.1"
     assert read(defaults, nodes=["10.1.1.2"]).nodes == ["10.1.1.2"]

@@ -102,7 +102,9 @@ def test_no_host_is_lost_or_duplicated(
 
 @quick
 @given(nodes=node_lists)
-def test_the_default_etcd_is_odd(build: Build, nodes: list[str]) -> None:
+def test_etcd_defaults_to_three_members_or_one_with_fewer_than_three_hosts(
+    build: Build, nodes: list[str]
+) -> None:
     assert len(build(nodes=nodes).groups["etcd"]) == (3 if len(nodes) >= 3 else 1)
 
 
@@ -111,7 +113,7 @@ def test_the_default_etcd_is_odd(build: Build, nodes: list[str]) -> None:
     options=requests(),
     more=st.lists(st.sampled_from(ADDRESSES), min_size=1, max_size=4, unique=True),
 )
-def test_appending_an_address_changes_no_other_host(
+def test_appending_an_address_changes_no_existing_host_name_or_control_plane_role(
     build: Build, options: dict[str, object], more: list[str]
 ) -> None:
     nodes = options["nodes"]
@@ -133,7 +135,7 @@ def test_appending_an_address_changes_no_other_host(
     more=st.lists(st.sampled_from(ADDRESSES), min_size=1, max_size=8, unique=True),
     threshold=st.integers(1, 24),
 )
-def test_appending_an_address_moves_roles_only_if_a_pin_was_suggested(
+def test_appending_an_address_moves_no_role_once_the_suggested_host_lists_are_set(
     build: Build, options: dict[str, object], more: list[str], threshold: int
 ) -> None:
     nodes = options["nodes"]
@@ -165,7 +167,7 @@ def test_appending_an_address_moves_roles_only_if_a_pin_was_suggested(
 
 @quick
 @given(options=requests(), more=st.lists(st.sampled_from(ADDRESSES), max_size=4, unique=True))
-def test_explicitly_listed_etcd_members_never_move(
+def test_explicitly_listed_etcd_members_do_not_change_when_nodes_are_added(
     build: Build, options: dict[str, object], more: list[str]
 ) -> None:
     nodes = options["nodes"]
@@ -182,7 +184,7 @@ def test_explicitly_listed_etcd_members_never_move(
 
 @quick
 @given(options=requests())
-def test_pin_is_suggested_exactly_if_another_address_can_move_members(
+def test_explicit_etcd_list_is_suggested_if_and_only_if_a_new_node_can_move_members(
     build: Build, options: dict[str, object]
 ) -> None:
     nodes = options["nodes"]
@@ -215,7 +217,7 @@ def test_exclude_removes_exactly_the_given_hosts(
 
 @quick
 @given(nodes=node_lists, separator=st.sampled_from([" ", ", ", "\n", "\t", ",\n  "]))
-def test_list_and_string_give_the_same_inventory(
+def test_nodes_given_as_a_list_or_a_string_give_the_same_inventory(
     build: Build, nodes: list[str], separator: str
 ) -> None:
     text = separator.join(nodes)
@@ -259,7 +261,7 @@ options_of_any_kind = st.fixed_dictionaries(
 
 @settings(parent=quick, max_examples=600)
 @given(written=options_of_any_kind)
-def test_any_input_gives_an_inventory_or_a_list_of_mistakes(
+def test_arbitrary_options_give_an_inventory_or_validation_errors_but_never_a_crash(
     defaults: dict[str, object], written: dict[str, object]
 ) -> None:
     try:
@@ -273,7 +275,9 @@ def test_any_input_gives_an_inventory_or_a_list_of_mistakes(
 
 @quick
 @given(text=words)
-def test_any_naming_string_is_accepted_or_cleanly_rejected(build: Build, text: str) -> None:
+def test_arbitrary_naming_pattern_is_accepted_or_rejected_without_a_crash(
+    build: Build, text: str
+) -> None:
     try:
         build(nodes="10.1.1.1 10.1.1.2", naming=text)
     except IpListError as e:

@@ -137,11 +137,11 @@ def test_reference_to_an_excluded_host_is_rejected() -> None:
     )
 
 
-def test_range_skips_excluded_hosts() -> None:
+def test_address_range_in_a_role_option_skips_excluded_hosts() -> None:
     assert find(["10.1.1.1-4"], excluded={1: "x", 3: "x"}) == [2, 4]
 
 
-def test_exclude_may_overlap_and_be_empty() -> None:
+def test_exclude_option_accepts_overlapping_entries_and_an_empty_list() -> None:
     assert find(["10.1.1.1-3", "10.1.1.2", "node2"], "exclude") == [1, 2, 3]
     assert find([], "exclude") == []
 
@@ -155,7 +155,7 @@ def test_name_that_matches_two_hosts_is_rejected() -> None:
     assert str(caught.value) == "etcd, item 1: 'n' matches 2 hosts; use the address instead"
 
 
-def test_only_the_first_unknown_hosts_get_a_suggestion() -> None:
+def test_only_the_first_ten_unknown_hosts_get_a_did_you_mean_suggestion() -> None:
     mistakes = Mistakes()
     find_all(["nod1"] * 12, "exclude", directory(*LIST), mistakes)
     with pytest.raises(IpListError) as caught:

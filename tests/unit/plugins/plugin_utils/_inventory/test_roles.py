@@ -27,7 +27,9 @@ KUBEADM = {"etcd_deployment_type": "kubeadm"}
         (KUBEADM, {"etcd": ["a"]}, ["a"]),
     ],
 )
-def test_etcd_members_depend_on_the_deployment_type(variables, groups, members):
+def test_etcd_members_are_the_control_plane_hosts_if_kubeadm_deploys_etcd(
+    variables, groups, members
+):
     hostvars = dict.fromkeys("abc", variables)
 
     assert roles.etcd_members(groups, hostvars) == members
@@ -52,5 +54,7 @@ def test_etcd_members_depend_on_the_deployment_type(variables, groups, members):
         (["kube_node", "etcd"], KUBEADM, {"kube_node", "k8s_cluster"}),
     ],
 )
-def test_effective_groups_of_a_host_depend_on_the_deployment_type(names, variables, groups):
+def test_host_is_in_the_etcd_group_by_its_control_plane_role_if_kubeadm_deploys_etcd(
+    names, variables, groups
+):
     assert roles.of_host(names, variables.get("etcd_deployment_type")) == groups

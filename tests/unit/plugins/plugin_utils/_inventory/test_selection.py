@@ -65,14 +65,14 @@ def test_default_etcd_has_three_members_with_three_or_more_hosts(
         ([4, 0], "aaabbb", [3, 4, 5], True),
     ],
 )
-def test_near_control_plane_prefers_the_control_planes_zone(
+def test_near_control_plane_placement_prefers_etcd_hosts_in_the_control_plane_zone(
     control_plane: int | list[int], zones: str, etcd: list[int], settled: bool
 ) -> None:
     roles = choose(STACKED._replace(control_plane=control_plane), zones)
     assert (roles.etcd, roles.etcd_settled) == (etcd, settled)
 
 
-def test_one_member_near_the_control_plane_is_the_control_plane() -> None:
+def test_single_etcd_member_is_placed_on_the_control_plane_host() -> None:
     roles = choose(STACKED._replace(control_plane=[2], etcd=1), "aab")
     assert (roles.etcd, roles.etcd_settled) == ([2], True)
 
@@ -88,24 +88,24 @@ def test_one_member_near_the_control_plane_is_the_control_plane() -> None:
         (1, "ab", [0], True),
     ],
 )
-def test_spread_distributes_members_across_zones(
+def test_spread_placement_distributes_etcd_members_across_zones(
     count: int, zones: str, etcd: list[int], settled: bool
 ) -> None:
     roles = choose(STACKED._replace(etcd=count, etcd_placement="spread"), zones)
     assert (roles.etcd, roles.etcd_settled) == (etcd, settled)
 
 
-def test_placement_first_is_stable_under_growth() -> None:
+def test_first_placement_picks_the_first_hosts_for_etcd_so_new_nodes_cannot_move_it() -> None:
     roles = choose(STACKED._replace(etcd_placement="first", control_plane=[4]), "abcde")
     assert (roles.etcd, roles.etcd_settled) == ([0, 1, 2], True)
 
 
-def test_a_listed_etcd_is_kept_in_its_order() -> None:
+def test_explicit_etcd_host_list_preserves_its_order() -> None:
     roles = choose(STACKED._replace(etcd=[4, 0, 2]), "aabbb")
     assert (roles.etcd, roles.etcd_settled) == ([4, 0, 2], True)
 
 
-def test_a_listed_control_plane_is_kept_in_its_order() -> None:
+def test_explicit_control_plane_host_list_preserves_its_order() -> None:
     assert choose(STACKED._replace(control_plane=[3, 1]), "aaaa").control_plane == [3, 1]
 
 
@@ -120,7 +120,7 @@ def test_a_listed_control_plane_is_kept_in_its_order() -> None:
         (None, [0, 1, 2, 3, 4]),
     ],
 )
-def test_workers_option_selects_the_workers(
+def test_workers_option_selects_all_hosts_an_explicit_list_or_hosts_without_a_given_role(
     workers: str | list[int] | None, expected: list[int]
 ) -> None:
     assert choose(STACKED._replace(workers=workers), "aaaaa").workers == expected
@@ -166,29 +166,31 @@ def test_exclude_both_excludes_control_plane_and_etcd_hosts() -> None:
         ),
     ],
 )
-def test_impossible_layout_is_rejected(wanted: RoleRequest, zones: str, message: str) -> None:
+def test_layout_that_leaves_no_worker_or_needs_more_hosts_is_rejected(
+    wanted: RoleRequest, zones: str, message: str
+) -> None:
     assert refusal(wanted, zones) == message
 
 
-def test_auto_layout_below_the_thresholds_is_stacked() -> None:
+def test_auto_layout_runs_etcd_on_control_plane_hosts_in_a_small_cluster() -> None:
     assert choose(AUTO._replace(control_plane=2), "aaaa") == Roles(
         [0, 1], [0, 1, 2], [0, 1, 2, 3], [], True, ("control_plane", "etcd", "workers")
     )
 
 
-def test_auto_layout_dedicates_hosts_to_etcd() -> None:
+def test_auto_layout_uses_dedicated_etcd_hosts_above_the_size_threshold() -> None:
     assert choose(AUTO._replace(control_plane=2), "aaaaaa") == Roles(
         [3, 4], [0, 1, 2], [3, 4, 5], [0, 1, 2], True
     )
 
 
-def test_auto_layout_dedicates_hosts_to_the_control_plane() -> None:
+def test_auto_layout_uses_dedicated_control_plane_hosts_at_the_size_threshold() -> None:
     assert choose(AUTO._replace(control_plane=2), "aaaaaaaa") == Roles(
         [3, 4], [0, 1, 2], [5, 6, 7], [0, 1, 2], True
     )
 
 
-def test_auto_places_etcd_near_the_listed_control_plane_but_not_on_it() -> None:
+def test_auto_layout_places_dedicated_etcd_on_other_hosts_in_the_control_plane_zone() -> None:
     assert choose(AUTO._replace(control_plane=[4]), "aabbbbb") == Roles(
         [4], [2, 3, 5], [0, 1, 4, 6], [2, 3, 5], True
     )
@@ -206,7 +208,7 @@ def test_explicit_options_override_the_auto_layout() -> None:
     assert choose(given, "aaaaaa") == Roles([0], [1, 2, 3], [0, 4, 5], [1, 2, 3], True)
 
 
-def test_auto_layout_is_unstable_if_growth_would_move_members() -> None:
+def test_auto_layout_flags_etcd_members_that_would_move_when_the_cluster_grows() -> None:
     # With a control plane count, the members are the same hosts below and above the threshold.
     assert choose(AUTO, "aaaa").etcd_settled
     # With a listed control plane, its host stops being a member above the threshold.
@@ -241,7 +243,7 @@ def test_auto_layout_is_unstable_if_growth_would_move_members() -> None:
         ),
     ],
 )
-def test_counts_above_the_number_of_nodes_are_rejected(
+def test_etcd_or_control_plane_count_above_the_number_of_nodes_is_rejected(
     control_plane: int | None, etcd: int | None, total: int, messages: list[str]
 ) -> None:
     mistakes = Mistakes()

@@ -41,18 +41,20 @@ def mistakes_of(mistakes: Mistakes) -> tuple[str, ...]:
         (" , ", []),
     ],
 )
-def test_words_are_split_at_whitespace_and_trailing_commas(text: str, words: list[str]) -> None:
+def test_node_string_is_split_at_whitespace_and_trailing_commas(
+    text: str, words: list[str]
+) -> None:
     assert split_words(text) == words
 
 
-def test_string_entries_are_numbered_by_word() -> None:
+def test_entries_of_a_node_string_are_labelled_with_their_word_number() -> None:
     assert list(read_items("10.1.1.1 10.1.1.2", "nodes", Mistakes())) == [
         Item("nodes, word 1", "10.1.1.1"),
         Item("nodes, word 2", "10.1.1.2"),
     ]
 
 
-def test_a_list_is_numbered_by_items() -> None:
+def test_entries_of_a_node_list_are_labelled_with_their_item_number() -> None:
     mapping = {"ip": "10.1.1.3"}
     assert list(read_items(["10.1.1.1", "b c", mapping], "nodes", Mistakes())) == [
         Item("nodes, item 1", "10.1.1.1"),
@@ -62,7 +64,7 @@ def test_a_list_is_numbered_by_items() -> None:
     ]
 
 
-def test_items_of_the_wrong_type_are_mistakes() -> None:
+def test_empty_templated_or_wrongly_typed_node_list_items_are_rejected() -> None:
     mistakes = Mistakes()
     assert list(read_items([7, None, ["x"], " ", "{{ x }}", "ok"], "nodes", mistakes)) == [
         Item("nodes, item 6", "ok")
@@ -93,13 +95,15 @@ def test_items_of_the_wrong_type_are_mistakes() -> None:
         ),
     ],
 )
-def test_an_option_of_the_wrong_type_is_a_mistake(value: object, message: str) -> None:
+def test_nodes_option_given_as_a_mapping_or_a_template_is_rejected(
+    value: object, message: str
+) -> None:
     mistakes = Mistakes()
     assert list(read_items(value, "nodes", mistakes)) == []
     assert mistakes_of(mistakes) == (message,)
 
 
-def test_nodes_file_entries_are_numbered_by_line(tmp_path: Path) -> None:
+def test_nodes_file_entries_are_labelled_with_their_line_number(tmp_path: Path) -> None:
     text = "\ufeff# all nodes\r\n10.1.1.1 b,10.1.1.2 # two\r\n\r\n10.1.1.3,\r\n"
     (tmp_path / "nodes.txt").write_bytes(text.encode())
     assert list(read_nodes_file("nodes.txt", tmp_path, Mistakes())) == [

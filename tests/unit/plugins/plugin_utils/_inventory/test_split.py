@@ -24,7 +24,7 @@ ZONES = {**dict.fromkeys(CONTROL_PLANE, "rack0"), **RACKS}
     ("count", "size", "sizes"),
     [(0, 200, [0]), (1, 200, [1]), (200, 200, [200]), (201, 200, [101, 100])],
 )
-def test_hosts_are_split_into_parts_of_similar_size(
+def test_hosts_are_split_into_batches_of_similar_size(
     count: int, size: int, sizes: list[int]
 ) -> None:
     hosts = [f"w{number}" for number in range(count)]
@@ -35,7 +35,7 @@ def test_hosts_are_split_into_parts_of_similar_size(
     assert sorted(name for part in parts for name in part) == sorted(hosts)
 
 
-def test_the_control_plane_comes_first_and_each_batch_has_its_share_of_each_zone() -> None:
+def test_control_plane_batch_comes_first_and_workers_of_each_zone_are_spread_over_batches() -> None:
     control_plane, *workers = plan(
         [*RACKS, *CONTROL_PLANE], CONTROL_PLANE, ZONES, 8, interrupts=False
     )
@@ -47,14 +47,14 @@ def test_the_control_plane_comes_first_and_each_batch_has_its_share_of_each_zone
     assert sorted(name for each in workers for name in each) == sorted(RACKS)
 
 
-def test_disruptive_run_takes_etcd_and_control_plane_hosts_one_at_a_time() -> None:
+def test_disruptive_playbook_gets_one_batch_per_etcd_or_control_plane_host() -> None:
     batches = plan([*CONTROL_PLANE, *RACKS], CONTROL_PLANE, ZONES, 100, interrupts=True)
 
     assert batches[:3] == [["cp1"], ["cp2"], ["cp3"]]
     assert [len(each) for each in batches[3:]] == [30]
 
 
-def test_no_batch_is_empty_without_workers_or_control_plane_hosts() -> None:
+def test_no_empty_batch_is_created_if_there_are_no_workers_or_no_control_plane_hosts() -> None:
     assert plan(CONTROL_PLANE, CONTROL_PLANE, ZONES, 2, interrupts=False) == [
         ["cp1", "cp3"],
         ["cp2"],
@@ -71,7 +71,7 @@ def test_batch_size_grows_with_the_inventory(hosts: int, size: int) -> None:
     ("free", "workers", "hosts"),
     [(None, 20, 500), (24000, 20, 500), (2300, 20, 300), (2010, 20, 19), (50, 20, 1)],
 )
-def test_a_batch_has_no_more_hosts_than_there_is_memory_for(
+def test_batch_size_is_limited_by_the_free_memory_of_the_control_node(
     free: int | None, workers: int, hosts: int
 ) -> None:
     assert hosts_of_a_run(500, free, workers) == hosts

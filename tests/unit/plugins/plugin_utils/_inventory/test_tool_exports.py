@@ -67,18 +67,18 @@ def read(directory, text, choice=""):
 
 
 @pytest.mark.parametrize("tool", CLEAR)
-def test_the_hosts_are_read(tmp_path, tool):
+def test_hosts_are_read_from_netbox_phpipam_virsh_multipass_and_gcloud_exports(tmp_path, tool):
     assert read(tmp_path, CLEAR[tool]) == NAMED
 
 
 @pytest.mark.parametrize("tool", AMBIGUOUS)
-def test_suggested_selector_reads_the_hosts(tmp_path, tool):
+def test_ambiguous_export_is_read_with_the_column_selector_that_the_error_suggests(tmp_path, tool):
     with pytest.raises(InitError) as refused:
         read(tmp_path, AMBIGUOUS[tool])
     choice = re.search(r"FILE(#[\w,]+)", str(refused.value))[1]
     assert read(tmp_path, AMBIGUOUS[tool], choice) == NAMED
 
 
-def test_a_second_address_of_an_instance_is_not_another_host(tmp_path):
+def test_multipass_row_with_only_a_second_address_is_rejected_instead_of_read_as_a_host(tmp_path):
     with pytest.raises(InitError, match="line 5"):
         read(tmp_path, f"{CLEAR['multipass']}\n                  172.17.0.1")

@@ -27,7 +27,7 @@ def mistakes(build: Build, **options: object) -> tuple[str, ...]:
     return raised.value.mistakes
 
 
-def test_vars_apply_to_a_range_network_list_or_name(build: Build) -> None:
+def test_vars_option_can_target_hosts_by_range_network_list_or_name(build: Build) -> None:
     cluster = build(
         nodes=NODES,
         vars={
@@ -49,7 +49,7 @@ def test_vars_apply_to_a_range_network_list_or_name(build: Build) -> None:
     assert cluster.given == {}
 
 
-def test_vars_apply_to_a_zone(build: Build) -> None:
+def test_vars_option_can_target_all_hosts_of_a_zone(build: Build) -> None:
     # A zone name is matched first, even if it looks like an address.
     zones = {"rack1": ["10.1.1.0/24"], "10.9": ["10.1.2.0/24"]}
     cluster = build(nodes=NODES, zones=zones, vars={"10.9": {"b": 2}})
@@ -59,7 +59,9 @@ def test_vars_apply_to_a_zone(build: Build) -> None:
     }
 
 
-def test_later_vars_win_and_a_hosts_own_vars_win_over_all(build: Build) -> None:
+def test_last_matching_vars_entry_wins_but_vars_in_the_node_entry_take_precedence(
+    build: Build,
+) -> None:
     cluster = build(
         nodes=NODES,
         vars={"10.1.0.0/16": {"a": 1, "b": 1}, "10.1.1.2": {"a": 2}, "db 10.1.1.3": {"a": 3}},
@@ -70,7 +72,7 @@ def test_later_vars_win_and_a_hosts_own_vars_win_over_all(build: Build) -> None:
     assert found["db"] == {"a": "own", "b": 1}
 
 
-def test_vars_for_all_become_group_variables(build: Build) -> None:
+def test_vars_under_the_key_all_become_group_variables(build: Build) -> None:
     cluster = build(nodes=NODES, vars={"all": {"ansible_user": "admin", "l": [1]}})
     assert cluster.given == {"ansible_user": "admin", "l": [1]}
     assert given(cluster) == {"db": {"a": "own"}}

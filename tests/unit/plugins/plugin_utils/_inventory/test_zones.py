@@ -39,14 +39,14 @@ def find(zones: Zones, address: str) -> Zone:
         ("2001:db8:0:1::7", "2001:db8:0:1::/64"),
     ],
 )
-def test_the_default_is_one_zone_for_each_subnet(address: str, name: str) -> None:
+def test_each_subnet_is_its_own_zone_by_default(address: str, name: str) -> None:
     zones = read({})
     assert not zones.given
     assert find(zones, address).name == name
     assert find(zones, address) is find(zones, address)
 
 
-def test_longest_matching_network_wins() -> None:
+def test_address_belongs_to_the_zone_with_the_longest_matching_prefix() -> None:
     zones = read({"site": "10.0.0.0/8", "rack": ["10.1.1.0/24", "2001:db8::/48"], 7: "10.1.0.0/16"})
     assert zones.given
     assert find(zones, "10.1.1.7").name == "rack"
@@ -68,7 +68,9 @@ def test_longest_matching_network_wins() -> None:
         ("2001:db8::/127", []),
     ],
 )
-def test_edges_are_the_network_and_broadcast_addresses(network: str, edges: list[str]) -> None:
+def test_network_and_broadcast_addresses_of_a_zone_are_reserved_except_in_tiny_subnets(
+    network: str, edges: list[str]
+) -> None:
     zones = read({"z": network})
     zone = find(zones, network.partition("/")[0])
     assert zone.edges == {int(ip_address(edge)) for edge in edges}
@@ -107,6 +109,6 @@ def test_invalid_zones_are_reported(value: object, messages: list[str]) -> None:
     assert list(caught.value.mistakes) == messages
 
 
-def test_zones_with_a_mistake_are_not_valid() -> None:
+def test_one_malformed_network_marks_the_whole_zones_option_as_invalid() -> None:
     assert not read_zones({"a": "x", "b": "10.1.1.0/24"}, Mistakes()).valid
     assert read_zones({"b": "10.1.1.0/24"}, Mistakes()).valid

@@ -40,12 +40,14 @@ def installed(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_reads_kubespray_version_and_ansible_core_range(installed: Path) -> None:
+def test_kubespray_version_and_required_ansible_core_range_are_read_from_the_collection(
+    installed: Path,
+) -> None:
     kubespray = collection.read(installed)
     assert (kubespray.version, kubespray.window) == ("2.31.0", ">=2.18.0,<2.19.0")
 
 
-def test_version_playbook_narrows_the_range_in_runtime_yml(installed: Path) -> None:
+def test_ansible_version_yml_narrows_the_ansible_core_range_of_runtime_yml(installed: Path) -> None:
     """Up to Kubespray 2.28, runtime.yml has no upper bound, but ansible_version.yml enforces one."""
     (installed / "meta" / "runtime.yml").write_text("requires_ansible: '>=2.18.0'\n")
     assert collection.read(installed).window == ">=2.18.0,<2.19.0"
@@ -129,7 +131,7 @@ def test_separate_venv_is_suggested_if_ansible_core_is_incompatible(
 
 
 @real_kubespray.needs_tags
-def test_tested_ansible_core_matches_the_tested_kubespray() -> None:
+def test_tested_ansible_core_version_is_the_one_that_the_tested_kubespray_requires() -> None:
     runtime = subprocess.run(
         ["git", "show", f"{collection.TESTED_VERSION}:meta/runtime.yml"],
         cwd=real_kubespray.REPOSITORY, capture_output=True, text=True, check=True,
@@ -137,7 +139,7 @@ def test_tested_ansible_core_matches_the_tested_kubespray() -> None:
     assert f">={collection.TESTED_CORE}." in runtime
 
 
-def test_missing_collections_and_libraries_are_named(installed: Path) -> None:
+def test_error_lists_the_missing_collections_and_python_libraries(installed: Path) -> None:
     manifest = {"collection_info": {"version": "2.31.0", "dependencies": {"no.such": ">=1"}}}
     (installed / "MANIFEST.json").write_text(json.dumps(manifest))
     (installed / "requirements.txt").write_text(
@@ -173,7 +175,7 @@ def test_missing_collections_and_libraries_are_named(installed: Path) -> None:
         ("MANIFEST.json", "{}", "{path}: no version in MANIFEST.json"),
     ],
 )
-def test_a_broken_installation_names_its_file(
+def test_error_for_a_corrupt_kubespray_installation_names_the_broken_file(
     installed: Path, name: str, content: str, said: str
 ) -> None:
     (installed / name).write_text(content)
@@ -197,7 +199,9 @@ def test_undecodable_requirements_file_is_named_in_the_error(installed: Path) ->
 @pytest.mark.parametrize(
     "plays", ["- text", "- hosts: all\n  vars:", "- hosts: all\n  vars: []", "{}"]
 )
-def test_malformed_version_playbook_falls_back_to_runtime_yml(installed: Path, plays: str) -> None:
+def test_ansible_core_range_comes_from_runtime_yml_if_ansible_version_yml_is_malformed(
+    installed: Path, plays: str
+) -> None:
     (installed / "playbooks" / "ansible_version.yml").write_text(plays)
     assert collection.read(installed).window == ">=2.18.0,<2.19.0"
 
@@ -238,5 +242,5 @@ def test_error_suggests_activating_the_installation_in_the_current_directory(
         ([], set()),
     ],
 )
-def test_k8s_cluster_group_is_added_as_kubespray_does(given, made):
+def test_nodes_and_control_plane_hosts_are_implicitly_in_the_k8s_cluster_group(given, made):
     assert groups.with_k8s_cluster(given) == made

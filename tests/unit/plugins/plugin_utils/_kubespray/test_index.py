@@ -40,7 +40,7 @@ def name_in(tree):
     return source.Index(tree, source.of(tree).contents).entries(FILE)[0]["name"]
 
 
-def test_cache_is_rebuilt_if_the_source_changes_or_the_cache_is_corrupt(tree):
+def test_task_index_cache_is_rebuilt_if_kubespray_changes_or_the_cache_is_corrupt(tree):
     assert name_in(tree) == "Wipe"
     (cached,) = tree.glob("cache/**/*.json")
     cached.write_text(cached.read_text().replace("Wipe", "Cached"))
@@ -51,7 +51,7 @@ def test_cache_is_rebuilt_if_the_source_changes_or_the_cache_is_corrupt(tree):
     assert name_in(tree) == "Edited"
 
 
-def test_unreviewed_destructive_task_is_announced(tree):
+def test_unreviewed_kubespray_task_that_deletes_files_produces_a_warning(tree):
     index = source.of(tree)
     assert [*destructive.announcements(playbook(index), set(), set(), Conditions(index, None))] == [
         "Not reviewed, and may delete or restart something: one/tasks/main.yml: Wipe."
@@ -59,7 +59,7 @@ def test_unreviewed_destructive_task_is_announced(tree):
 
 
 @needs_kubespray
-def test_every_include_is_resolved():
+def test_every_include_in_the_real_kubespray_resolves_to_an_indexed_file():
     index = source.of(ROOT)
     unresolved = {
         each.target for each in catalog.read(ROOT).includes if not index.matching(each.target)
@@ -70,7 +70,7 @@ def test_every_include_is_resolved():
 
 @needs_kubespray
 @pytest.mark.parametrize("name", ["cluster", "scale", "upgrade_cluster"])
-def test_every_destructive_task_has_been_reviewed(name):
+def test_every_kubespray_task_that_deletes_or_restarts_something_has_been_reviewed(name):
     found = [task for _cause, task in destructive.listed(playbook(source.of(ROOT), name))]
     assert len(found) > 50
     assert {destructive.title(task) for task in found if not destructive.decision(task)} == set()
@@ -80,7 +80,9 @@ def test_every_destructive_task_has_been_reviewed(name):
 @pytest.mark.parametrize(
     ("variable", "restarts"), [("searchdomains", True), ("etcd_heartbeat_interval", False)]
 )
-def test_a_handler_is_announced_for_the_settings_that_notify_it(variable, restarts):
+def test_restart_warning_is_shown_only_for_settings_that_notify_the_restart_handler(
+    variable, restarts
+):
     index, changed = roles().index, {task.source for task in usage.readers(roles(), {variable})}
     conditions = Conditions(index, prepared(index, chosen().values("one")))
     text = " ".join(destructive.announcements(roles().playbook, set(), changed, conditions))

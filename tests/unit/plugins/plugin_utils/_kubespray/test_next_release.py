@@ -44,7 +44,9 @@ def blocked(path: Path, core: str) -> dict[str, str]:
     }
 
 
-def test_requirements_are_read_if_the_layout_is_unchanged(next_one: Path) -> None:
+def test_requirements_of_a_future_kubespray_are_read_if_its_file_layout_is_unchanged(
+    next_one: Path,
+) -> None:
     kubespray = collection.read(next_one)
     assert kubespray.version == "2.33.0"
     assert [core for core in ("2.21.9", "2.22.0", "2.22.7", "2.23.0") if needs.accepts(kubespray, core)] == [
@@ -58,7 +60,9 @@ def test_requirements_are_read_if_the_layout_is_unchanged(next_one: Path) -> Non
     ]
 
 
-def test_an_ansible_core_newer_than_our_table_gets_the_newest_pythons(next_one: Path) -> None:
+def test_unknown_future_ansible_core_requires_the_newest_known_minimum_python(
+    next_one: Path,
+) -> None:
     (next_one / "meta/runtime.yml").write_text("requires_ansible: '>=2.30.0,<2.31.0'")
     (next_one / "playbooks/ansible_version.yml").write_text("[]")
     window = collection.read(next_one).ansible_core
@@ -84,7 +88,9 @@ def test_moved_metadata_file_is_named_in_the_error(next_one: Path, moved: str) -
     )
 
 
-def test_renamed_ansible_core_range_keys_are_reported(next_one: Path) -> None:
+def test_kubespray_is_reported_as_unreadable_if_its_ansible_version_keys_are_renamed(
+    next_one: Path,
+) -> None:
     (next_one / "meta/runtime.yml").write_text("ansible_core: '>=2.22.0'")
     (next_one / "playbooks/ansible_version.yml").write_text("[{hosts: all, vars: {lowest: 2.22}}]")
     assert blocked(next_one, "2.22.0")["kubespray_unreadable"].startswith(
@@ -114,7 +120,7 @@ def test_renamed_ansible_core_range_keys_are_reported(next_one: Path) -> None:
         ),
     ],
 )
-def test_changed_file_format_is_reported_with_a_fix(
+def test_changed_kubespray_metadata_format_is_reported_with_a_reinstall_command(
     next_one: Path, file: str, text: str, said: str
 ) -> None:
     (next_one / file).write_text(text)

@@ -113,11 +113,13 @@ def test_variable_selects_the_tags_of_the_roles_that_read_it(
     assert roles.reach(variable)[:2] == (None if tags is None else frozenset(tags), False)
 
 
-def test_static_pod_settings_need_an_upgrade_run(roles: Roles) -> None:
+def test_changing_a_static_pod_setting_requires_the_upgrade_playbook(roles: Roles) -> None:
     assert roles.reach("kube_feature_gates") == Reach(frozenset({"control-plane", "node"}), True)
 
 
-def test_addon_is_identified_by_the_condition_of_its_role(roles: Roles) -> None:
+def test_variable_is_an_addon_switch_if_it_is_the_when_condition_of_an_addon_role(
+    roles: Roles,
+) -> None:
     assert roles.addon("registry_enabled") == ("registry", ["registry"])
     assert roles.addon("kubelet_max_pods") is None
 
@@ -151,7 +153,9 @@ def real() -> Roles:
         ("http_proxy", None),
     ],
 )  # fmt: skip
-def test_tags_of_variables_in_the_real_kubespray(variable: str, tags: set[str] | None) -> None:
+def test_real_kubespray_variables_map_to_the_tags_of_the_roles_that_read_them(
+    variable: str, tags: set[str] | None
+) -> None:
     assert real().reach(variable)[:2] == (None if tags is None else frozenset(tags), False)
 
 
@@ -159,12 +163,14 @@ def test_tags_of_variables_in_the_real_kubespray(variable: str, tags: set[str] |
 @pytest.mark.parametrize(
     "variable", ["kube_feature_gates", "kube_kubeadm_apiserver_extra_args", "kube_apiserver_port"]
 )
-def test_real_control_plane_settings_need_an_upgrade_run(variable: str) -> None:
+def test_changing_api_server_settings_in_the_real_kubespray_requires_the_upgrade_playbook(
+    variable: str,
+) -> None:
     assert real().reach(variable).upgrades
 
 
 @needs_kubespray
-def test_roles_that_run_alone_read_no_facts_set_by_other_roles() -> None:
+def test_roles_that_are_run_by_tag_alone_read_no_facts_set_by_skipped_roles() -> None:
     """If the task that sets the fact were skipped, a template would use a default or the run would fail."""
     # These tasks have the tag facts or always.
     in_any_case = ("roles/kubernetes/preinstall/tasks/0020-set_facts.yml", "roles/network_facts/")
@@ -188,6 +194,6 @@ def test_roles_that_run_alone_read_no_facts_set_by_other_roles() -> None:
 
 
 @needs_kubespray
-def test_real_addons_have_a_manifest_directory() -> None:
+def test_real_kubespray_addon_variables_map_to_their_manifest_directories() -> None:
     assert real().addon("registry_enabled") == ("registry", ["registry"])
     assert real().addon("metrics_server_enabled") == ("metrics_server", ["metrics_server"])

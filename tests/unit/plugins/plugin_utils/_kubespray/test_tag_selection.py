@@ -51,11 +51,13 @@ def reach(root, changed):
         ({"roles/first/tasks/main.yml": "- {command: reboot, tags: kubelet}"}, {"node"}),
     ],
 )
-def test_uncertain_dependencies_widen_the_tag_selection(tmp_path, changed, tags):
+def test_more_tags_or_a_full_run_are_selected_if_a_task_depends_on_other_tasks(
+    tmp_path, changed, tags
+):
     assert reach(tmp_path, changed).tags == tags
 
 
-def test_variable_read_through_hostvars_cannot_be_applied_per_host(tmp_path):
+def test_change_to_a_variable_read_through_hostvars_cannot_be_limited_to_one_host(tmp_path):
     assert reach(tmp_path, {}).per_host
     assert not reach(tmp_path, {TEMPLATE: "{{ hostvars[other]['max_pods'] }}"}).per_host
 
@@ -80,18 +82,20 @@ def real():
         ("kube_feature_gates", "control-plane,download,facts,kubelet", False),
     ],
 )
-def test_selected_tags_in_the_real_kubespray(variable, tags, per_host):
+def test_changed_variable_selects_the_expected_tags_and_host_scope_in_the_real_kubespray(
+    variable, tags, per_host
+):
     found = real().reach(variable)
     assert (",".join(sorted(found.tags)), found.per_host) == (tags, per_host)
 
 
 @needs_kubespray
-def test_hosts_without_known_facts_need_a_full_run():
+def test_setting_change_needs_a_full_run_if_runtime_and_os_facts_are_unknown():
     assert Selection(Roles(ROOT)).reach("kubelet_max_pods").tags is None
 
 
 @needs_kubespray
-def test_upgrade_playbook_is_still_serial_and_tags_its_drain_roles():
+def test_kubespray_upgrade_playbook_runs_the_control_plane_serially_and_tags_its_drain_roles():
     plays = yaml.safe_load((ROOT / "playbooks/upgrade_cluster.yml").read_text())
     roles = [(play, role) for play in plays for role in play.get("roles", ())]
     ((play, role),) = [each for each in roles if each[1]["role"] == "kubernetes/control-plane"]

@@ -50,7 +50,7 @@ Made = list[str]
 
 @pytest.fixture(autouse=True)
 def cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Use a persistent fact cache on ansible-core 2.19 and later, where only those store facts as text."""
+    """On ansible-core 2.19 and later, use a persistent fact cache: only such caches store facts as text."""
     if not CACHE:
         monkeypatch.setattr(C, "CACHE_PLUGIN", "jsonfile")
         monkeypatch.setenv("ANSIBLE_CACHE_PLUGIN_CONNECTION", str(tmp_path / "facts"))
@@ -122,7 +122,9 @@ def test_variables_are_the_same_as_without_the_patch(
     assert ("clean_facts" in made) is injected
 
 
-def test_facts_are_converted_once_per_change(made: Made) -> None:
+def test_facts_are_converted_to_variables_once_per_change_instead_of_once_per_task(
+    made: Made,
+) -> None:
     variables = Variables()
     for _task in range(3):
         assert variables.of()["ansible_hostname"] == "node1"
@@ -154,7 +156,7 @@ def test_unchanged_facts_are_not_marked_unsafe_again(monkeypatch: pytest.MonkeyP
     assert {"ssh.service"} in marked
 
 
-def test_cleared_facts_disappear() -> None:
+def test_facts_removed_by_clear_facts_are_no_longer_host_variables() -> None:
     variables = Variables()
     assert "services" in variables.of()
     variables.manager.clear_facts("node1")
@@ -164,14 +166,14 @@ def test_cleared_facts_disappear() -> None:
 
 
 @needs_old_cache
-def test_facts_reloaded_by_the_cache_are_converted_again() -> None:
+def test_facts_reloaded_from_the_fact_cache_replace_the_cached_variables() -> None:
     variables = Variables()
     variables.of()
     variables.manager._fact_cache._plugin._cache["node1"] = {"ansible_hostname": "from the disk"}
     assert variables.of()["ansible_facts"] == {"hostname": "from the disk"}
 
 
-def test_facts_are_cleaned_again_after_a_role_adds_a_connection_plugin(
+def test_restricted_fact_names_are_filtered_again_after_a_role_adds_a_connection_plugin(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     variables = Variables(facts={"ansible_own_host": "elsewhere"})
@@ -184,7 +186,9 @@ def test_facts_are_cleaned_again_after_a_role_adds_a_connection_plugin(
 
 
 @needs_old_cache
-def test_change_during_the_conversion_is_not_lost(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_fact_that_changes_while_facts_are_being_converted_is_visible_on_the_next_read(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     variables = Variables()
     original = unsafe_proxy.wrap_var
 
@@ -208,7 +212,7 @@ def test_variables_added_by_a_task_do_not_leak_to_the_next() -> None:
         its["ansible_facts"]["added"] = its["added"] = True
 
 
-def test_worker_process_does_not_add_to_the_cache(
+def test_forked_worker_reuses_converted_facts_but_does_not_cache_new_conversions(
     made: Made, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     variables = Variables()
@@ -235,7 +239,7 @@ def test_fact_cache_is_wrapped_only_once() -> None:
 
 
 @pytest.mark.skipif(bool(CACHE), reason="before ansible-core 2.19 there is but one kind of cache")
-def test_memory_cache_is_not_patched(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_in_memory_fact_cache_is_not_patched(monkeypatch: pytest.MonkeyPatch) -> None:
     """The memory cache returns its own objects, and Ansible modifies them."""
     monkeypatch.setattr(C, "CACHE_PLUGIN", "memory")
     before = (manager.namespace_facts, manager.clean_facts)
@@ -246,7 +250,9 @@ def test_memory_cache_is_not_patched(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.skipif(bool(CACHE), reason="the hooks of ansible-core 2.17 and 2.18 are those")
-def test_unsupported_ansible_is_not_patched(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unsupported_ansible_core_is_left_unpatched_with_a_warning(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     warnings: list[str] = []
     monkeypatch.setattr(Display, "warning", lambda _self, text: warnings.append(text))
     monkeypatch.setattr(known_hooks, "__version__", "2.99.0")

@@ -21,7 +21,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
 WRAPPER = next(name for name in compiled_modules._WRAPPERS if hasattr(module_common, name))
 
 
-def test_enabling_twice_patches_the_wrapper_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_enabling_the_patch_twice_modifies_the_ansiballz_wrapper_once(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(module_common, WRAPPER, getattr(module_common, WRAPPER))
     compiled_modules.enable()
     compiled_modules.enable()
@@ -31,7 +33,9 @@ def test_enabling_twice_patches_the_wrapper_once(monkeypatch: pytest.MonkeyPatch
 @pytest.mark.parametrize(
     "wrapper", [None, b"bytes", "another program", compiled_modules._UNPACKED * 2]
 )
-def test_unknown_wrapper_is_not_patched(wrapper: object, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unrecognised_ansiballz_wrapper_is_left_unpatched_with_a_warning(
+    wrapper: object, monkeypatch: pytest.MonkeyPatch
+) -> None:
     warnings: list[str] = []
     monkeypatch.setattr(Display, "warning", lambda _self, text: warnings.append(text))
     monkeypatch.setattr(known_hooks, "__version__", "2.99.0")
@@ -47,7 +51,7 @@ def test_unknown_wrapper_is_not_patched(wrapper: object, monkeypatch: pytest.Mon
 @pytest.mark.skipif(
     not compiled_templates.HAS_ENGINE, reason="before ansible-core 2.19 JSON has no profiles"
 )
-def test_worker_needs_no_imports_to_encode_module_json() -> None:
+def test_json_codecs_for_modules_are_preloaded_so_forked_workers_import_nothing() -> None:
     """Run in a new process, because other tests have already imported those modules."""
     program = f"""
 import sys

@@ -78,7 +78,9 @@ def test_template_is_compiled_once_for_all_processes(
     assert file.stat().st_mode & 0o777 == 0o600
 
 
-def test_process_reads_a_cache_file_once(kept: Path, compiled: Compiled) -> None:
+def test_compiled_template_is_reused_from_memory_within_a_process(
+    kept: Path, compiled: Compiled
+) -> None:
     environment = Once()
     environment.from_string("{{ a }}")
     for file in kept.iterdir():
@@ -88,7 +90,9 @@ def test_process_reads_a_cache_file_once(kept: Path, compiled: Compiled) -> None
     assert not list(kept.iterdir())
 
 
-def test_different_options_and_environments_do_not_share_code(kept: Path) -> None:
+def test_jinja2_environments_with_different_options_do_not_share_compiled_templates(
+    kept: Path,
+) -> None:
     plain = Once()
     text = "{% if a %}\n[[ a ]]{{ a }}{% endif %}"
     assert plain.from_string(text).render(a=1) == "\n[[ a ]]1"
@@ -166,7 +170,7 @@ def test_template_files_are_not_cached(kept: Path) -> None:
 
 
 @pytest.mark.parametrize("length", [0, 5, 15, 25, 60])
-def test_a_damaged_file_is_compiled_again(
+def test_template_is_recompiled_if_its_cache_file_is_truncated(
     length: int, kept: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     Once().from_string("a{{ n }}")
@@ -208,7 +212,7 @@ def test_expressions_that_jinja2_may_evaluate_at_compile_time_are_detected(
     assert any(compiled_templates._is_constant(node) for node in found) is constant
 
 
-def test_without_a_cache_directory_each_process_compiles(
+def test_each_process_compiles_templates_itself_if_the_cache_directory_is_missing(
     kept: Path, compiled: Compiled, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(C, "DEFAULT_LOCAL_TMP", str(kept / "gone"))
@@ -218,7 +222,7 @@ def test_without_a_cache_directory_each_process_compiles(
     assert compiled == ["{{ a }}", "{{ a }}"]
 
 
-def test_syntax_error_is_unchanged(kept: Path) -> None:
+def test_template_syntax_error_is_the_same_as_without_the_cache(kept: Path) -> None:
     said = []
     for environment in (Environment(), Once()):
         with pytest.raises(TemplateSyntaxError) as caught:
@@ -229,7 +233,7 @@ def test_syntax_error_is_unchanged(kept: Path) -> None:
     assert not list(kept.iterdir())
 
 
-def test_template_with_a_lone_surrogate_works(kept: Path) -> None:
+def test_template_with_a_lone_unicode_surrogate_renders_correctly(kept: Path) -> None:
     assert Once().from_string("\udcff{{ a }}").render(a=1) == "\udcff1"
 
 
@@ -256,7 +260,9 @@ def enabled(request: pytest.FixtureRequest, kept: Path, monkeypatch: pytest.Monk
 
 
 @needs_old_templar
-def test_ansible_gets_the_same_values(enabled: bool, kept: Path) -> None:
+def test_ansible_templar_returns_the_same_values_with_and_without_the_cache(
+    enabled: bool, kept: Path
+) -> None:
     templar = template.Templar(DataLoader(), VARIABLES)
     for _again in range(2):
         assert templar.template("{{ list }}") == [1, "node1", {"of": True}]
@@ -280,7 +286,9 @@ def test_deep_copy_of_yaml_shares_strings_but_not_lists(kept: Path) -> None:
 
 
 @needs_old_templar
-def test_copied_environment_uses_its_own_options(enabled: bool, kept: Path) -> None:
+def test_copied_jinja2_environment_renders_with_its_own_options_despite_the_cache(
+    enabled: bool, kept: Path
+) -> None:
     """ansible.builtin.template copies the environment, and its file may have the same text as a variable."""
     templar = template.Templar(DataLoader(), {"name": None})
     text = "{{ name }}a\nb"
@@ -322,7 +330,7 @@ def test_main_process_loads_the_templates_that_workers_compiled(
     assert len(looked) == 2
 
 
-def test_without_a_cache_directory_nothing_is_loaded(
+def test_no_compiled_templates_are_preloaded_if_the_cache_directory_is_missing(
     kept: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     Once().from_string("{{ a }}")

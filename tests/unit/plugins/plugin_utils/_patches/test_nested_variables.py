@@ -46,7 +46,7 @@ def evaluated(its: Any, monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
 
 @pytest.mark.parametrize("inner", ["{{ name | lower }}", "{{ lookup('vars', 'name') | lower }}"])
-def test_variable_is_evaluated_once_for_conditions_and_once_for_arguments(
+def test_variable_is_evaluated_once_for_a_tasks_conditions_and_once_for_its_arguments(
     inner: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     its = templar(inner=inner, name="A")
@@ -62,7 +62,7 @@ def test_variable_is_evaluated_once_for_conditions_and_once_for_arguments(
     assert not task.evaluate_conditional(its, its.available_variables)
 
 
-def test_volatile_variable_read_through_the_vars_lookup_is_not_cached() -> None:
+def test_non_deterministic_variable_read_through_the_vars_lookup_is_not_cached() -> None:
     its = templar(outer=TWICE, inner="{{ lookup('vars', 'below') }}", below="{{ next() }}")
     its.environment.globals["next"] = itertools.count().__next__
     assert its.template("{{ outer }}") == ["0", "1"]
@@ -89,7 +89,9 @@ def test_variable_is_evaluated_once_per_top_level_template(monkeypatch: pytest.M
         "{{ [name] | select('next') | length }}",
     ],
 )
-def test_volatile_expression_is_evaluated_each_time(text: str) -> None:
+def test_expression_with_an_unknown_lookup_filter_or_test_is_evaluated_on_every_use(
+    text: str,
+) -> None:
     its = templar(outer=TWICE, inner="{{ below }}", below=text, name="a")
     numbers = itertools.count()
     its.environment.globals["lookup"] = lambda _given: next(numbers)
@@ -97,20 +99,20 @@ def test_volatile_expression_is_evaluated_each_time(text: str) -> None:
     assert its.template("{{ outer }}") == ["0", "1"]
 
 
-def test_template_modifies_only_its_own_copy_of_a_variable() -> None:
+def test_template_that_mutates_a_cached_variable_does_not_affect_other_templates() -> None:
     changes = "{% set _ = inner.numbers.append(2) %}{{ inner.numbers }}"
     its = templar(outer=[changes, changes, "{{ inner.numbers }}"], inner={"numbers": [1]})
     assert its.template("{{ outer }}") == [[1, 2], [1, 2], [1]]
 
 
-def test_modification_through_vars_changes_the_variable() -> None:
+def test_mutation_through_the_vars_dictionary_is_visible_to_subsequent_templates() -> None:
     inner = [1]
     outer = ["{{ inner }}", "{{ vars.inner.append(2) }}", "{{ inner }}"]
     its = templar(outer=outer, inner=inner, vars={"inner": inner})
     assert its.template("{{ outer }}") == [[1], "", [1, 2]]
 
 
-def test_values_are_not_shared_between_hosts() -> None:
+def test_cached_variable_values_are_not_shared_between_hosts() -> None:
     other = hostvars.HostVarsVars({"said": "{{ inner }}", "inner": "there"}, DataLoader())
     its = templar(outer=["{{ inner }}", "{{ other.said }}", *TWICE], inner="here", other=other)
     assert its.template("{{ outer }}") == ["here", "there", "here", "here"]
@@ -122,7 +124,7 @@ def test_unsafe_fact_is_not_templated(inner: str) -> None:
     assert its.template(its.template("{{ outer[1:] }}")) == ["-{{ 1 + 1 }}"]
 
 
-def test_undefined_variable_still_raises() -> None:
+def test_undefined_variable_raises_even_after_an_earlier_use_with_a_default() -> None:
     its = templar(outer=["{{ inner | default(1) }}", "{{ inner }}"], inner="{{ nowhere }}")
     with pytest.raises(AnsibleError, match="'nowhere' is undefined"):
         its.template("{{ outer }}")

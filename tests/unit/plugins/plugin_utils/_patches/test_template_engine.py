@@ -98,7 +98,9 @@ def everything() -> list[Any]:
 
 
 @pytest.mark.usefixtures("plain")
-def test_values_and_errors_are_unchanged(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_templates_give_the_same_values_and_errors_with_and_without_the_patch(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     wanted = everything()
     compiled_templates.enable()
     assert everything() == wanted
@@ -119,7 +121,7 @@ def test_values_and_errors_are_unchanged(monkeypatch: pytest.MonkeyPatch) -> Non
 
 
 @pytest.mark.usefixtures("plain")
-def test_nothing_is_evaluated_at_compile_time() -> None:
+def test_filter_on_a_constant_runs_on_every_render_instead_of_at_compile_time() -> None:
     """Otherwise the cache would freeze a value that should differ on each evaluation."""
     compiled_templates.enable()
     numbers = itertools.count()
@@ -144,7 +146,7 @@ def test_same_text_is_cached_separately_as_template_and_condition() -> None:
 
 
 @pytest.mark.usefixtures("plain")
-def test_included_and_imported_files_see_the_variables(tmp_path: Path) -> None:
+def test_included_and_imported_jinja2_files_can_read_the_task_variables(tmp_path: Path) -> None:
     (tmp_path / "part.j2").write_text("{% macro m() %}{{ far }}{% endmacro %}{{ name }} {{ own }}")
     text = "{% set own = 1 %}{% include 'part.j2' %} {% import 'part.j2' as p with context %}{{ p.m() }}"
 
@@ -159,7 +161,9 @@ def test_included_and_imported_files_see_the_variables(tmp_path: Path) -> None:
 
 
 @pytest.mark.usefixtures("plain")
-def test_only_variables_that_a_template_reads_are_wrapped(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_variables_that_a_template_reads_get_a_lazy_wrapper(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     compiled_templates.enable()
     wrapped = []
     wrap = _lazy_containers._LazyValue.__init__
@@ -175,7 +179,7 @@ def test_only_variables_that_a_template_reads_are_wrapped(monkeypatch: pytest.Mo
 
 
 @pytest.mark.usefixtures("plain")
-def test_variables_that_change_are_wrapped_again() -> None:
+def test_template_uses_current_values_after_variables_are_changed_added_or_deleted() -> None:
     compiled_templates.enable()
     its = variables()
     templar = template.Templar(DataLoader(), its)
@@ -190,7 +194,7 @@ def test_variables_that_change_are_wrapped_again() -> None:
 
 
 @pytest.mark.usefixtures("plain")
-def test_deep_copy_of_the_engine_shares_its_variables() -> None:
+def test_deep_copy_of_the_template_engine_shares_the_variables_of_the_original() -> None:
     compiled_templates.enable()
     its = variables()
     engine = template.Templar(DataLoader(), its)._engine
@@ -231,7 +235,9 @@ def test_caller_of_a_warning_is_found_without_inspect_getmodule(
 
 
 @pytest.mark.usefixtures("plain")
-def test_unsupported_ansible_is_not_patched(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unsupported_ansible_core_is_left_unpatched_with_a_warning(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     warnings: list[str] = []
     monkeypatch.setattr(Display, "warning", lambda _self, text: warnings.append(text))
     monkeypatch.setattr(known_hooks, "__version__", "2.99.0")

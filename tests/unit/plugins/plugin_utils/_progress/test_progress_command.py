@@ -85,20 +85,24 @@ def test_command_without_secrets_is_unchanged(arguments: list[str]) -> None:
         (["-e", "a=1 pass hunter2"], "-e HIDDEN"),
     ],
 )  # fmt: skip
-def test_secrets_are_masked(arguments: list[str], shown: str) -> None:
+def test_secrets_in_extra_vars_urls_and_ssh_arguments_are_masked_in_the_printed_command(
+    arguments: list[str], shown: str
+) -> None:
     command, hidden = masked(["ansible-playbook", *arguments, "site.yml"])
     assert command == f"ansible-playbook {shown} site.yml"
     assert hidden
     assert "hunter2" not in command
 
 
-def test_binary_outside_path_keeps_its_directory() -> None:
+def test_printed_command_uses_the_full_path_of_an_executable_that_is_not_on_path() -> None:
     assert masked(["/opt/other/ansible-playbook", "a b.yml"])[0] == (
         "/opt/other/ansible-playbook 'a b.yml'"
     )
 
 
-def test_script_started_through_python_keeps_the_interpreter(tmp_path: Path) -> None:
+def test_printed_command_starts_with_the_python_interpreter_if_the_original_did(
+    tmp_path: Path,
+) -> None:
     package = tmp_path / "ansible"
     package.mkdir()
     main = package / "__main__.py"
@@ -112,7 +116,7 @@ def test_script_started_through_python_keeps_the_interpreter(tmp_path: Path) -> 
     assert masked([str(script), "x.yml"])[0] == shlex.join([sys.executable, str(script), "x.yml"])
 
 
-def test_file_descriptor_arguments_are_detected_as_single_use() -> None:
+def test_dev_fd_and_stdin_arguments_are_detected_as_not_reusable_in_a_rerun() -> None:
     argv = [
         "ansible-playbook",
         "-i",
@@ -125,7 +129,7 @@ def test_file_descriptor_arguments_are_detected_as_single_use() -> None:
     assert only_once(argv + others) == [*argv[2:], "/dev/stdin"]
 
 
-def test_typed_command_is_taken_from_the_environment_once() -> None:
+def test_original_command_line_is_read_from_the_environment_and_then_removed_from_it() -> None:
     environment = {"K8N_TYPED_COMMAND": '["ansible-playbook", "k8n.cluster.up"]', "A": "b"}
     assert command.typed(["x"], environment) == (["ansible-playbook", "k8n.cluster.up"], True)
     assert environment == {"A": "b"}
@@ -133,5 +137,5 @@ def test_typed_command_is_taken_from_the_environment_once() -> None:
 
 
 @pytest.mark.parametrize("value", ["", "x", "{}", "[]", "[1]", '"ansible"'])
-def test_malformed_typed_command_is_ignored(value: str) -> None:
+def test_malformed_k8n_typed_command_variable_falls_back_to_argv(value: str) -> None:
     assert command.typed(["x"], {"K8N_TYPED_COMMAND": value}) == (["x"], False)

@@ -94,7 +94,7 @@ def test_each_task_is_counted_once() -> None:
     assert (count.done, count.total) == (2, 6)
 
 
-def test_tasks_not_run_count_as_done_when_the_next_play_starts() -> None:
+def test_tasks_that_never_ran_are_marked_done_when_the_next_play_starts() -> None:
     count = three()
     count.play_started("one")
     count.play_started("three")
@@ -111,7 +111,7 @@ def test_included_task_increases_the_total() -> None:
     assert (count.done, count.total) == (3, 7)
 
 
-def test_each_batch_of_hosts_runs_the_play_again() -> None:
+def test_each_serial_batch_adds_the_tasks_of_the_play_to_the_total() -> None:
     count = three()
     for _batch in range(3):
         count.play_started("one")
@@ -120,7 +120,7 @@ def test_each_batch_of_hosts_runs_the_play_again() -> None:
     assert (count.done, count.total) == (6, 10)
 
 
-def test_expected_includes_count_towards_the_total_until_the_play_ends() -> None:
+def test_total_includes_an_estimate_of_dynamically_included_tasks_until_the_play_ends() -> None:
     count = three()
     count.likely = {0: 2, 1: 4}
     assert count.total == 12
@@ -137,7 +137,7 @@ def test_expected_includes_count_towards_the_total_until_the_play_ends() -> None
     assert (count.done, count.total) == (11, 12)
 
 
-def test_repeated_batches_are_recorded_as_extra_tasks_for_the_next_run() -> None:
+def test_task_total_of_the_next_run_includes_the_serial_batches_of_the_previous_run() -> None:
     count = three()
     for _batch in range(3):
         count.play_started("one")

@@ -367,7 +367,7 @@ def test_known_failure_is_explained(message: str, task: str, path: str, meaning:
     assert known.meaning.startswith(meaning)
 
 
-def test_every_table_entry_is_covered_by_a_real_message() -> None:
+def test_every_known_failure_pattern_is_matched_by_a_real_error_message() -> None:
     met = {
         known for message, task, path, _meaning in REAL for known in explain(message, task, path)
     }
@@ -428,7 +428,7 @@ def test_each_kubeadm_preflight_error_has_its_own_fix() -> None:
     assert found[2].fix.endswith("set kubeadm_ignore_preflight_errors: [Whatever-New.1].")
 
 
-def test_commands_are_valid_shell_and_never_wrapped() -> None:
+def test_suggested_fix_commands_are_valid_shell_and_never_line_wrapped() -> None:
     commands = [each["line"] for known in TABLE for each in Fix(known.fix).commands]
     assert set(commands) <= {line.strip() for known in TABLE for line in means(known, 30)}
     subprocess.run(["sh", "-n"], input="\n".join(commands), text=True, check=True)
@@ -443,10 +443,10 @@ def test_the_http_status_of_get_url_is_shown_and_explained() -> None:
     assert known.meaning.startswith("The server responded")
 
 
-def test_only_a_missing_etcd_is_normal() -> None:
+def test_etcd_not_yet_installed_is_the_only_failure_labelled_as_expected() -> None:
     assert [known.meaning for known in TABLE if known.normal] == ["etcd is not installed yet."]
 
 
-def test_host_key_fix_updates_the_cluster_directorys_known_hosts() -> None:
+def test_fix_for_an_unknown_ssh_host_key_reruns_init_with_trust_host_keys() -> None:
     (known,) = explain(REAL[0][0], *ANY)
     assert known.fix.endswith("k8n.cluster.init -e k8n_dir=. -e k8n_trust_host_keys=true")

@@ -60,7 +60,7 @@ def printed(*lines: str) -> str:
 
 
 @pytest.mark.parametrize(("name", "text"), NAMES.items())
-def test_every_kubeadm_check_has_an_explanation(name: str, text: str) -> None:
+def test_every_kubeadm_preflight_check_has_an_explanation(name: str, text: str) -> None:
     ((meaning, fix),) = refused(printed(f"\t[ERROR {name}]: {text}"))
     assert meaning.startswith(f"kubeadm preflight error [{name}]: ")
     assert "See kubeadm" not in meaning
@@ -68,12 +68,14 @@ def test_every_kubeadm_check_has_an_explanation(name: str, text: str) -> None:
 
 
 @pytest.mark.parametrize(("name", "text", "said"), REASONS)
-def test_explanation_depends_on_the_reason_in_the_message(name: str, text: str, said: str) -> None:
+def test_system_verification_error_is_explained_by_the_cause_in_its_message(
+    name: str, text: str, said: str
+) -> None:
     ((meaning, _fix),) = refused(printed(f"\t[ERROR {name}]: {text}"))
     assert said in meaning
 
 
-def test_every_table_entry_is_covered() -> None:
+def test_every_kubeadm_error_explanation_is_matched_by_a_sample_message() -> None:
     lines = [*NAMES.items(), *((name, text) for name, text, _said in REASONS)]
     met = set()
     for name, text in lines:
@@ -87,7 +89,7 @@ def test_every_table_entry_is_covered() -> None:
     ] == []
 
 
-def test_errors_match_only_at_line_start_and_are_deduplicated() -> None:
+def test_kubeadm_errors_are_matched_only_at_line_start_and_deduplicated() -> None:
     twice = printed("[ERROR Mem]: a", "\t[ERROR Mem]: b", "cmd: kubeadm init # [ERROR Swap]: c")
     assert [meaning.partition("]")[0] for meaning, _fix in refused(twice)] == [
         "kubeadm preflight error [Mem"

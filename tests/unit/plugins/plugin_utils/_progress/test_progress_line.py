@@ -35,14 +35,14 @@ def running() -> tuple[Count, State]:
     return count, state
 
 
-def test_line_shows_count_time_estimate_hosts_and_task() -> None:
+def test_status_line_shows_task_count_elapsed_and_remaining_time_hosts_and_task_name() -> None:
     count, state = running()
     assert line.live(count, state, 341, 120) == (
         "2/3 | 3:12 ~5:41 left | 3 busy | Install etcd > etcd : Wait for the cluster t2"
     )
 
 
-def test_the_first_run_has_no_estimate_and_a_single_host_has_a_name() -> None:
+def test_status_line_omits_an_unknown_estimate_and_names_the_only_busy_host() -> None:
     count, state = running()
     state.host_ended("node1", "t2")
     state.host_ended("node3", "t2")
@@ -60,7 +60,7 @@ def test_failed_or_unreachable_host_is_not_counted_as_waiting() -> None:
     assert line.hosts(state) == "node2 busy"
 
 
-def test_retry_is_shown_until_the_next_task() -> None:
+def test_status_line_shows_the_retry_number_until_the_next_task_starts() -> None:
     count, state = running()
     state.retry = "try 2 of 4 on node2"
     assert line.plain(count, state, None) == (
@@ -71,13 +71,13 @@ def test_retry_is_shown_until_the_next_task() -> None:
 
 
 @pytest.mark.parametrize("columns", range(1, 121))
-def test_line_never_wraps(columns: int) -> None:
+def test_status_line_fits_any_terminal_width(columns: int) -> None:
     count, state = running()
     state.play = "漢字" * 10
     assert width(line.live(count, state, 341, columns)) < max(columns, 2)
 
 
-def test_a_narrow_terminal_shortens_the_play_before_the_task() -> None:
+def test_narrow_terminal_truncates_the_play_name_before_the_task_name() -> None:
     count, state = running()
     state.play = "Install everything that etcd needs on its hosts"
     assert line.live(count, state, None, 80) == (

@@ -42,7 +42,7 @@ def test_log_directory_prefers_option_then_config_then_working_directory(
     assert folder(None, None) == [here]
 
 
-def test_a_file_for_each_run_that_only_its_owner_reads(tmp_path: Path) -> None:
+def test_each_run_gets_its_own_log_file_readable_only_by_its_owner(tmp_path: Path) -> None:
     logs = tmp_path / "prod" / "logs"
     names = []
     for _run in range(2):
@@ -55,7 +55,9 @@ def test_a_file_for_each_run_that_only_its_owner_reads(tmp_path: Path) -> None:
     assert names[1] == names[0].replace(".log", "-2.log")
 
 
-def test_next_directory_is_used_if_one_cannot_be_created(tmp_path: Path) -> None:
+def test_log_falls_back_to_the_next_directory_if_the_first_cannot_be_created(
+    tmp_path: Path,
+) -> None:
     (tmp_path / "file").write_text("")
     path, stream = open_log([tmp_path / "file" / "logs", tmp_path / "logs"], "a.yml", NOON)
     stream.close()

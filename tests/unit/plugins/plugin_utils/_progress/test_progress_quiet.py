@@ -68,7 +68,7 @@ def test_kubespray_warnings_and_failure_notices_are_shown(tree: Path, line: str)
         ("[WARNING]: raw module does not support the environment keyword\n", False),
     ],
 )  # fmt: skip
-def test_expected_warnings_are_hidden(tree: Path, text: str, anywhere: bool) -> None:
+def test_known_harmless_ansible_warnings_are_hidden(tree: Path, text: str, anywhere: bool) -> None:
     assert quiet.warning(text, f"{tree}/kubespray/roles/etcd/tasks/main.yml:1")
     assert quiet.warning(text, f"{tree}/mine/site.yml:1") is anywhere
 
@@ -83,5 +83,5 @@ def test_expected_warnings_are_hidden(tree: Path, text: str, anywhere: bool) -> 
         "Could not match supplied host pattern, ignoring: bastion\n",
     ],
 )
-def test_all_other_warnings_are_shown(tree: Path, text: str) -> None:
+def test_ansible_warnings_not_known_to_be_harmless_are_shown(tree: Path, text: str) -> None:
     assert not quiet.warning(text, f"{tree}/kubespray/roles/etcd/tasks/main.yml:1")

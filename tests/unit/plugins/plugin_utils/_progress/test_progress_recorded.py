@@ -142,17 +142,19 @@ def worst(totals: list[int]) -> float:
     return max(abs(total - end) / end for moment, total in seen if moment.seconds >= 60)
 
 
-def test_first_run_total_is_within_five_percent_after_a_minute() -> None:
+def test_estimated_task_total_of_a_first_run_is_within_five_percent_after_a_minute() -> None:
     assert worst(replayed({})[0]) > 0.4
     assert worst(replayed(INCLUDED)[0]) < 0.05
 
 
 @pytest.mark.parametrize("share", [0.6, 1.4])
-def test_total_stays_close_if_the_expected_includes_are_far_off(share: float) -> None:
+def test_estimated_task_total_is_within_20_percent_if_include_counts_are_40_percent_off(
+    share: float,
+) -> None:
     included = {play: round(share * number) for play, number in INCLUDED.items()}
     assert worst(replayed(included)[0]) < 0.2
 
 
-def test_earlier_run_gives_the_exact_total_from_the_start() -> None:
+def test_task_total_is_exact_from_the_start_if_a_previous_run_was_recorded() -> None:
     _totals, first = replayed(INCLUDED)
     assert set(replayed({}, first)[0]) == {first.total}

@@ -46,7 +46,9 @@ def test_run_once_failure_is_marked_as_applying_to_all_hosts(report: Report, out
     assert out[0][1].startswith("FAILED  node1 (once, for all hosts)  Run it\n")
 
 
-def test_failure_is_printed_in_full(report: Report, out: Said) -> None:
+def test_task_failure_is_printed_with_location_message_exit_code_stderr_and_command(
+    report: Report, out: Said
+) -> None:
     values = {
         "changed": True,
         "cmd": ["sh", "-c", "x"],
@@ -72,7 +74,9 @@ def test_failure_is_printed_in_full(report: Report, out: Said) -> None:
     ]
 
 
-def test_same_failure_on_another_host_takes_one_line(report: Report, out: Said) -> None:
+def test_identical_failure_on_another_host_is_printed_as_one_line(
+    report: Report, out: Said
+) -> None:
     report.failed(result("node1", {"msg": "no"}), "node1", False)
     report.failed(result("node2", {"msg": "no"}), "node2", False)
     report.failed(result("node3", {"msg": "other"}), "node3", False)
@@ -111,12 +115,14 @@ def test_each_kubeadm_error_is_explained_once_for_all_hosts(report: Report, out:
     assert "\x1b" not in str(out)
 
 
-def test_no_log_stays_hidden(report: Report, out: Said) -> None:
+def test_failure_of_a_no_log_task_prints_no_result_details(report: Report, out: Said) -> None:
     report.failed(result("node1", {"censored": "hidden by no_log", "rc": 1}), "node1", False)
     assert out[0][1] == "FAILED  node1  Run it\n        at /p/site.yml:7\n        hidden by no_log"
 
 
-def test_ignored_failures_of_a_task_take_one_line(report: Report, out: Said) -> None:
+def test_ignored_failures_of_a_task_on_all_hosts_are_printed_as_one_line(
+    report: Report, out: Said
+) -> None:
     values = {"msg": "[Errno 2] No such file or directory: b'/usr/local/bin/etcd'", "rc": 2}
     for host in ("node1", "node2", "node3", "node4"):
         report.failed(
@@ -144,7 +150,7 @@ def test_failed_loop_items_are_printed_individually(report: Report, out: Said) -
     ]
 
 
-def test_ignored_loop_items_take_one_line(report: Report, out: Said) -> None:
+def test_ignored_failures_of_loop_items_are_printed_as_one_line(report: Report, out: Said) -> None:
     for item in "ab":
         report.item_failed(result("node1", {"msg": "no"}, ignore_errors=True), "node1", item)
     report.failed(result("node1", {"msg": "One or more items failed"}), "node1", True)
@@ -152,7 +158,9 @@ def test_ignored_loop_items_take_one_line(report: Report, out: Said) -> None:
     assert out == [("ignored", "ignored  node1  Run it: no")]
 
 
-def test_rescue_is_announced_except_for_failures_inside_it(report: Report, out: Said) -> None:
+def test_failure_notes_that_a_rescue_section_follows_unless_it_occurred_in_that_section(
+    report: Report, out: Said
+) -> None:
     rescuing = Made(_uuid="Fix")
     block = Made(_uuid="block", rescue=[rescuing], _parent=None)
     report.failed(result("node1", {"msg": "no"}, "Run it", parent=block), "node1", False)
@@ -163,7 +171,9 @@ def test_rescue_is_announced_except_for_failures_inside_it(report: Report, out: 
     ]
 
 
-def test_same_debug_message_is_printed_once(report: Report, out: Said) -> None:
+def test_identical_debug_message_from_several_hosts_is_printed_once(
+    report: Report, out: Said
+) -> None:
     for host in ("node1", "node2"):
         report.message(result(host, {"msg": "hello\nthere", "changed": False}), host)
     report.message(result("node1", {"x": [1], "changed": False}, "Other"), "node1")
@@ -203,7 +213,7 @@ def test_cause_is_read_from_the_error_chain_of_ansible_core_2_19() -> None:
     assert causes(None) == []
 
 
-def test_diffs_are_sanitised_and_limited_to_changed_results() -> None:
+def test_diffs_are_shown_only_for_changed_results_and_without_escape_sequences() -> None:
     assert diffs({"changed": True, "diff": {"after": "x"}}) == [{"after": "x"}]
     assert diffs({"changed": False, "diff": {"after": "x"}}) == []
     hostile = {"before": {"path": "\x1b]0;evil\x07"}, "after": "a\n\x1b[2Jb", "dst_larger": 1}

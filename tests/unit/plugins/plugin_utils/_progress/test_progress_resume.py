@@ -39,7 +39,7 @@ def task(**values: Any) -> Any:
         ({"source": {"command": "echo {{ hostvars['a'].x }}"}}, False, True),
     ],
 )
-def test_step_records_whether_later_tasks_or_other_hosts_depend_on_it(
+def test_task_is_flagged_if_subsequent_tasks_or_other_hosts_may_depend_on_it(
     values: dict[str, Any], leaves: bool, shares: bool
 ) -> None:
     assert resume.step(task(**values)) == Step("Run it", leaves, shares)
@@ -58,7 +58,7 @@ def test_step_records_whether_later_tasks_or_other_hosts_depend_on_it(
         ({"vars_prompt": [{"name": "x"}]}, False),
     ],
 )
-def test_play_is_plain_only_without_roles_handlers_or_special_settings(
+def test_play_can_be_partly_rerun_only_without_roles_handlers_serial_or_similar_keywords(
     values: dict[str, Any], wanted: bool
 ) -> None:
     play = {
@@ -68,7 +68,7 @@ def test_play_is_plain_only_without_roles_handlers_or_special_settings(
     assert resume.plain(Made(**play)) is wanted
 
 
-def test_start_at_task_is_offered_only_if_safe_and_unambiguous() -> None:
+def test_start_at_task_is_suggested_only_for_a_unique_name_with_no_skipped_dependencies() -> None:
     steps = [Step("a", False, False), Step("b", False, True), Step("c", True, True)]
     assert resume.start_at(steps, "b")
     assert resume.start_at(steps, "c")  # only later tasks depend on c
@@ -78,14 +78,14 @@ def test_start_at_task_is_offered_only_if_safe_and_unambiguous() -> None:
     assert not resume.start_at([Step("{{ x }}", False, False)], "{{ x }}")
 
 
-def test_advice_repeats_the_same_command() -> None:
+def test_suggested_resume_command_is_the_original_command_by_default() -> None:
     assert resume.advice("ansible-playbook site.yml -b", False, ONE_OF_TWO) == [
         "TO GO ON, fix the error above, then run:",
         "  ansible-playbook site.yml -b",
     ]
 
 
-def test_advice_explains_masked_secrets() -> None:
+def test_resume_hint_explains_that_masked_secrets_must_be_filled_in() -> None:
     assert resume.advice("ansible-playbook x.yml", True, ONE_OF_TWO) == [
         "TO GO ON, fix the error above, then run:",
         "  ansible-playbook x.yml",
@@ -93,7 +93,7 @@ def test_advice_explains_masked_secrets() -> None:
     ]
 
 
-def test_advice_adds_limit_and_start_at_task_if_safe() -> None:
+def test_resume_command_adds_limit_and_start_at_task_if_they_are_safe() -> None:
     lines = resume.advice("ansible-playbook x.yml", False, ONE_OF_TWO, limit=True, start=True)
     assert lines == [
         "TO GO ON, fix the error above, then run:",
@@ -103,14 +103,14 @@ def test_advice_adds_limit_and_start_at_task_if_safe() -> None:
     ]
 
 
-def test_no_limit_is_added_if_all_hosts_failed() -> None:
+def test_resume_command_has_no_limit_option_if_all_hosts_failed() -> None:
     lines = resume.advice(
         "x", False, Failed(["a", "b"], others=False, task="t"), limit=True, start=True
     )  # fmt: skip
     assert lines[1] == "  x --start-at-task t"
 
 
-def test_nothing_to_fix_after_ctrl_c() -> None:
+def test_resume_hint_after_ctrl_c_does_not_ask_to_fix_an_error() -> None:
     lines = resume.advice("x", False, Failed([], others=True, task=""), limit=True)
     assert lines[:2] == ["TO GO ON, run:", "  x"]
 
@@ -122,7 +122,7 @@ NOT_READY = Failed(
 )
 
 
-def test_advice_skips_a_wait_that_would_time_out_again() -> None:
+def test_resume_command_skips_the_wait_for_ready_nodes_that_would_time_out_again() -> None:
     lines = resume.advice("ansible-playbook c.yml -b", False, NOT_READY, waits=True)
     assert lines[1:5] == [
         "  ansible-playbook c.yml -b -e control_plane_node_become_ready_tries=0",
@@ -141,13 +141,13 @@ def test_advice_skips_a_wait_that_would_time_out_again() -> None:
         ("x -e control_plane_node_become_ready_tries=0", NOT_READY, True),
     ],
 )
-def test_wait_variable_is_not_added_unless_needed(
+def test_resume_command_skips_the_wait_for_ready_nodes_only_if_needed(
     command: str, failed: Failed, waits: bool
 ) -> None:
     assert resume.advice(command, False, failed, waits=waits)[1] == f"  {command}"
 
 
-def test_advice_flags_temporary_shell_input() -> None:
+def test_resume_hint_warns_that_a_dev_fd_argument_cannot_be_reused() -> None:
     lines = resume.advice("x -i /dev/fd/63", False, ONE_OF_TWO, once=["/dev/fd/63"], columns=200)
     assert lines[2] == (
         "  /dev/fd/63 is temporary shell input, valid only for this run: use what you originally typed."
@@ -158,6 +158,6 @@ def test_advice_flags_temporary_shell_input() -> None:
     ("cause", "option"),
     [("Run the same command with -b, or", "-b"), ("Add -K to the command", "-K")],
 )
-def test_a_missing_option_is_added_once(cause, option):
+def test_resume_command_adds_a_missing_become_option_without_duplicating_it(cause, option):
     for command in ("x", f"x {option}"):
         assert resume.advice(command, False, Failed(["a"], False, "t", cause))[1] == f"  x {option}"

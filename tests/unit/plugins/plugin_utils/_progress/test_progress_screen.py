@@ -75,7 +75,7 @@ class Case:
         self.display.display = self.screen._by_others  # type: ignore[method-assign]  # as start() does
 
 
-def test_a_line_is_drawn_only_when_it_changes(out: Out) -> None:
+def test_status_line_is_redrawn_only_when_its_text_changes(out: Out) -> None:
     case = Case()
     case.screen._draw()
     case.screen._draw()
@@ -118,7 +118,7 @@ def test_hidden_output_goes_only_to_the_log(out: Out) -> None:
     assert case.copied == ["[ERROR]: Task failed", "seen"]
 
 
-def test_stop_restores_the_original_display(out: Out) -> None:
+def test_stopping_the_status_line_erases_it_and_restores_ansibles_display(out: Out) -> None:
     case = Case()
     case.screen._draw()
     case.screen.stop()
@@ -129,7 +129,7 @@ def test_stop_restores_the_original_display(out: Out) -> None:
     assert case.copied == []
 
 
-def test_forked_worker_passes_output_straight_through(
+def test_output_of_a_forked_worker_is_printed_directly_without_taking_the_display_lock(
     out: Out, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     case = Case()
@@ -142,7 +142,9 @@ def test_forked_worker_passes_output_straight_through(
     assert case.copied == []
 
 
-def test_lost_terminal_does_not_fail_the_run(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_write_error_on_the_terminal_disables_the_status_line_without_failing_the_run(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     class Gone(io.StringIO):
         def write(self, text: str) -> int:
             raise OSError(5, "Input/output error")

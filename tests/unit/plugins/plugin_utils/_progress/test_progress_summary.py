@@ -39,7 +39,7 @@ def ran() -> tuple[State, Count]:
     return state, count
 
 
-def test_summary_of_a_successful_run() -> None:
+def test_successful_run_reports_duration_task_and_change_counts_and_slowest_tasks() -> None:
     state, count = ran()
     state.changed["node1"] = 2
     assert closing(state, count, LOG, []) == [
@@ -93,13 +93,13 @@ def test_summary_names_the_only_host_if_it_is_unreachable() -> None:
     assert head[-1] == "node1 IS UNREACHABLE: the remaining tasks did not run."
 
 
-def test_summary_of_an_interrupted_run() -> None:
+def test_interrupted_run_reports_elapsed_time_and_the_task_number_it_stopped_at() -> None:
     state, count = ran()
     head, kind = closing(state, count, LOG, [], interrupted=True)[0]
     assert (head, kind) == ("\nINTERRUPTED after 1:07, at task 3 of 3, nothing changed.", "interrupted")  # fmt: skip
 
 
-def test_a_task_of_each_batch_has_its_own_time() -> None:
+def test_task_duration_is_measured_separately_for_each_serial_batch() -> None:
     clock = Clock()
     state = State(clock)
     for _batch in range(2):
@@ -119,7 +119,7 @@ def failed_screen(cause, recent=()):
     )
 
 
-def test_summary_fits_one_screen_and_never_shows_a_partial_fix():
+def test_failure_summary_fits_24_lines_and_shows_the_fix_completely_or_not_at_all():
     command, seen = f"rm {'x' * 90}", set()
     for words in range(1, 400, 7):
         screen = failed_screen(
@@ -132,12 +132,12 @@ def test_summary_fits_one_screen_and_never_shows_a_partial_fix():
     assert seen == {(True, True), (False, False)}
 
 
-def test_a_cause_is_repeated_only_after_it_has_scrolled_away():
+def test_summary_repeats_the_failure_cause_only_if_it_has_scrolled_off_the_screen():
     assert "CAUSE" not in failed_screen("no disk", ["no disk", "x"])
     assert "CAUSE" in failed_screen("no disk", ["no disk", *"x" * 15])
 
 
-def test_an_interrupted_step_is_not_reported_as_no_change():
+def test_summary_does_not_claim_no_changes_if_a_nested_playbook_was_interrupted():
     state, count = ran()
     state.has_running_children = True
     assert closing(state, count, LOG, [], interrupted=True)[0][0].endswith(
@@ -145,7 +145,7 @@ def test_an_interrupted_step_is_not_reported_as_no_change():
     )
 
 
-def test_the_output_of_a_host_cannot_pose_as_a_command():
+def test_host_output_is_quoted_in_the_summary_so_it_cannot_imitate_a_suggested_command():
     posing = failure.Failure(
         "a", "Task", "", ("To fix it, run on the control node:", "  rm -r prod")
     )

@@ -17,7 +17,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.timings impo
 RUN = Run(100.0, {0: 3, 2: 1}, [("a", 0.0), ("b", 10.0), ("c", 70.0), ("b", 90.0)])
 
 
-def test_remaining_time_depends_on_the_current_task() -> None:
+def test_remaining_time_is_estimated_from_when_the_current_task_started_in_the_previous_run() -> (
+    None
+):
     estimate = Estimate(RUN)
     assert estimate.rest(0) is None
     estimate.task_started("a", 5)
@@ -38,7 +40,7 @@ def test_no_estimate_on_the_first_run() -> None:
     assert estimate.rest(2) is None
 
 
-def test_run_key_depends_on_playbook_plays_size_class_and_options() -> None:
+def test_timings_are_keyed_by_playbook_plays_host_count_range_and_options() -> None:
     keys = [timings.key("site.yml", ["a", "b"], hosts, ()) for hosts in (0, 1, 2, 3, 4, 7, 8)]
     assert keys == [f"site.yml a949a1043b hosts<{less}" for less in (1, 2, 4, 4, 8, 8, 16)]
     assert timings.key("site.yml", ["a", "b"], 3, ["limit=etcd"]) == f"{keys[3]} limit=etcd"
@@ -57,7 +59,7 @@ def test_saved_timings_can_be_loaded(tmp_path: Path) -> None:
     assert [path.name for path in tmp_path.iterdir()] == ["timings.json"]
 
 
-def test_oldest_runs_are_evicted(tmp_path: Path) -> None:
+def test_timings_file_retains_only_the_20_most_recent_runs(tmp_path: Path) -> None:
     for number in range(25):
         timings.save(tmp_path, str(number), RUN)
     timings.save(tmp_path, "5", RUN)
@@ -78,13 +80,15 @@ def test_corrupt_run_entry_is_ignored_and_replaced(tmp_path: Path, content: str)
     assert timings.load(tmp_path, "k") == RUN
 
 
-def test_unwritable_directory_raises_state_error(tmp_path: Path) -> None:
+def test_saving_timings_to_an_unwritable_directory_raises_state_error(tmp_path: Path) -> None:
     (tmp_path / "missing").touch()
     with pytest.raises(StateError):
         timings.save(tmp_path / "missing", "k", RUN)
 
 
-def test_task_counts_are_reused_across_cluster_sizes(tmp_path: Path) -> None:
+def test_included_task_counts_of_previous_runs_are_reused_for_other_cluster_sizes(
+    tmp_path: Path,
+) -> None:
     def key(hosts: int, *options: str, plays: str = "ab") -> str:
         return timings.key("site.yml", plays, hosts, options)
 
@@ -99,7 +103,9 @@ def test_task_counts_are_reused_across_cluster_sizes(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("content", ["", "{", '{"version": 3}', '{"version": 2, "runs": [1]}'])
-def test_unreadable_file_is_ignored_and_not_overwritten(tmp_path: Path, content: str) -> None:
+def test_unreadable_timings_file_is_ignored_and_not_overwritten(
+    tmp_path: Path, content: str
+) -> None:
     (tmp_path / "timings.json").write_text(content)
     assert timings.load(tmp_path, "k") is None
     with pytest.raises(StateError, match="cannot be read"):

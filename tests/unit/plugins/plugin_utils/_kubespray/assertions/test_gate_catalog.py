@@ -31,7 +31,9 @@ def found(root: Path) -> list[tuple[str, str]]:
     return [(gate.id, str(gate.place)) for gate in catalog.read(root).gates.values()]
 
 
-def test_task_conditional_on_ignore_assert_errors_is_a_gate(tmp_path: Path) -> None:
+def test_task_conditional_on_ignore_assert_errors_is_listed_as_a_kubespray_check(
+    tmp_path: Path,
+) -> None:
     root = tree(
         tmp_path,
         one="---\n- name: Stop if A!\n  assert: {that: a}\n  when: not ignore_assert_errors\n"
@@ -45,7 +47,7 @@ def test_task_conditional_on_ignore_assert_errors_is_a_gate(tmp_path: Path) -> N
     ]
 
 
-def test_unconditional_assert_is_a_fixed_gate_and_gets_its_id_last(
+def test_assert_that_cannot_be_disabled_is_listed_after_the_checks_that_can(
     tmp_path: Path,
 ) -> None:
     root = tree(
@@ -66,7 +68,7 @@ def test_unconditional_assert_is_a_fixed_gate_and_gets_its_id_last(
     ]
 
 
-def test_gates_include_tasks_of_blocks_and_included_roles_but_not_helper_tasks(
+def test_checks_are_found_in_blocks_and_included_roles_but_helper_tasks_are_skipped(
     tmp_path: Path,
 ) -> None:
     root = tree(
@@ -80,7 +82,9 @@ def test_gates_include_tasks_of_blocks_and_included_roles_but_not_helper_tasks(
     assert [gate for gate, _place in found(root)] == ["in_a_block", "further_down", "in_a_role"]
 
 
-def test_catalog_tracks_including_files_and_variable_setters(tmp_path: Path) -> None:
+def test_catalog_lists_the_files_that_include_a_check_and_those_that_register_variables(
+    tmp_path: Path,
+) -> None:
     root = tree(
         tmp_path,
         one="- include_role:\n    name: 'two/{{ plugin }}'\n- stat: {path: /a}\n  register: seen\n",
@@ -92,7 +96,7 @@ def test_catalog_tracks_including_files_and_variable_setters(tmp_path: Path) -> 
     assert read.setters == {"seen": {"roles/one/tasks/main.yml"}}
 
 
-def test_tree_without_gates_is_an_error(tmp_path: Path) -> None:
+def test_kubespray_tree_that_never_uses_ignore_assert_errors_is_rejected(tmp_path: Path) -> None:
     with pytest.raises(
         KubesprayError, match=r"no task of roles/\*/tasks depends on ignore_assert_errors"
     ):
@@ -150,14 +154,14 @@ def test_unsupported_use_of_ignore_assert_errors_is_an_error(tmp_path: Path) -> 
     )
 
 
-def test_closure_includes_indirectly_referenced_variables() -> None:
+def test_variables_needed_by_a_template_include_indirectly_referenced_ones() -> None:
     variables = {"a": "{{ b }}", "b": ["{{ c.d }}"], "hostvars": "{{ never }}"}
     assert names.closure(["{{ a and hostvars['h'].e }}"], variables) == {
         "a", "b", "c", "d", "e", "h", "hostvars",
     }  # fmt: skip
 
 
-def test_values_of_an_expression_are_summarised_with_secrets_hidden() -> None:
+def test_variable_values_in_an_assertion_are_summarised_with_secrets_hidden() -> None:
     variables = {
         "groups['etcd']": ["a", "b"],
         "db_password": "x",

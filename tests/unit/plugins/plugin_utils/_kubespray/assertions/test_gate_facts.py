@@ -27,10 +27,12 @@ FACTS = {
         ("{{ nothing }}", list(FACTS)),
     ],
 )  # fmt: skip
-def test_facts_mentioned_in_a_template_are_kept(text: str, kept: list[str]) -> None:
+def test_only_facts_that_a_template_mentions_are_selected_or_all_if_it_mentions_none(
+    text: str, kept: list[str]
+) -> None:
     assert list(facts.mentioned(FACTS, text)) == kept
 
 
-def test_texts_collects_strings_of_indirectly_referenced_variables() -> None:
+def test_string_values_of_indirectly_referenced_variables_are_collected() -> None:
     variables = {"a": "{{ b }}", "b": ["{{ c.d }}", "eth0"], "c": {"d": 5}, "e": "{{ never }}"}
     assert facts.texts(["{{ a }}"], variables) == {"{{ b }}", "{{ c.d }}", "eth0"}

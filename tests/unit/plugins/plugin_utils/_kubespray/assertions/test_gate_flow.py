@@ -146,7 +146,7 @@ def test_assert_is_evaluated_per_host_and_reports_the_values_it_read(tree: Tree)
     ]
 
 
-def test_run_once_gate_is_evaluated_on_the_first_host_only(tree: Tree) -> None:
+def test_run_once_assert_is_evaluated_on_the_first_host_only(tree: Tree) -> None:
     tree.roles(check="- name: Once\n  run_once: true\n  assert: {that: odd}\n" + ON)
     result = tree.audit({"h1": {"odd": True}, "h2": {"odd": False}})
     assert states(result) == {"once": {"h1": "passes"}}
@@ -154,7 +154,9 @@ def test_run_once_gate_is_evaluated_on_the_first_host_only(tree: Tree) -> None:
     assert result["report"][0]["once"] is True
 
 
-def test_an_undefined_variable_fails_unless_the_run_may_set_it(tree: Tree) -> None:
+def test_assert_on_an_undefined_variable_fails_unless_kubespray_may_set_it_at_run_time(
+    tree: Tree,
+) -> None:
     names = ("missing", "indirect", "included", "registered", "ansible_later")
     tree.write("roles/other/vars/debian.yml", "included: 2\n")
     tree.roles(
@@ -180,7 +182,7 @@ def test_an_undefined_variable_fails_unless_the_run_may_set_it(tree: Tree) -> No
     assert "'included' is undefined" in found["included"]["reason"]
 
 
-def test_gate_that_reads_facts_is_unknown_on_a_host_without_facts(tree: Tree) -> None:
+def test_assert_that_reads_facts_is_inconclusive_on_a_host_without_facts(tree: Tree) -> None:
     tree.roles(check="- name: Family\n  assert: {that: ansible_os_family == 'Debian'}\n" + ON)
     result = tree.audit({"h1": {}, "h2": {}}, facts={"h1": FACTS})
     assert result["verdicts"]["family"] == {
@@ -227,12 +229,12 @@ def test_audit_overrides_ignore_assert_errors_with_false(tree: Tree) -> None:
     assert states(result) == {"stop": {"h1": "fails"}}
 
 
-def test_gate_sees_import_playbook_variables(tree: Tree) -> None:
+def test_assert_can_read_variables_passed_to_import_playbook(tree: Tree) -> None:
     tree.roles(check="- name: Even\n  assert: {that: even}\n" + ON)
     assert states(tree.audit(play_vars={"even": True})) == {"even": {"h1": "passes"}}
 
 
-def test_gate_sees_set_fact_values_and_role_defaults(tree: Tree) -> None:
+def test_assert_can_read_set_fact_values_and_role_defaults(tree: Tree) -> None:
     tree.write("roles/check/defaults/main.yml", "base: 20\n")
     tree.roles(
         check="- set_fact:\n    sum: '{{ base | int + more | int }}'\n"
@@ -250,7 +252,9 @@ MEASURING = (
 LOOK = {"kind": "command", "argv": ["/bin/look", "--at", "a b"]}
 
 
-def test_registered_command_result_is_requested_and_then_used(tree: Tree) -> None:
+def test_assert_on_a_registered_result_is_evaluated_once_the_command_has_run_on_the_host(
+    tree: Tree,
+) -> None:
     tree.roles(check=MEASURING)
     hosts = {"h1": {"what": "a b"}, "h2": {"what": "a b"}}
     first = tree.audit(hosts)
@@ -267,7 +271,7 @@ def test_registered_command_result_is_requested_and_then_used(tree: Tree) -> Non
     assert second["requests"] == {}
 
 
-def test_command_that_may_change_the_host_is_not_requested(tree: Tree) -> None:
+def test_audit_does_not_run_a_command_that_may_change_the_host(tree: Tree) -> None:
     tree.roles(
         check=MEASURING.replace("  changed_when: false\n", "").replace(
             "- comm", "- name: Looking\n  comm"
@@ -286,7 +290,7 @@ COMMAND = "- name: Ping\n  command: ping -c1 '{{ at }}'\n  changed_when: false\n
 PING = {"kind": "command", "argv": ["ping", "-c1", "10.0.0.1"]}
 
 
-def test_command_gate_is_decided_by_its_exit_code(tree: Tree) -> None:
+def test_check_implemented_as_a_command_passes_or_fails_by_its_exit_code(tree: Tree) -> None:
     tree.roles(check=COMMAND)
     hosts = {"h1": {"at": "10.0.0.1"}, "h2": {"at": "10.0.0.1"}}
     first = tree.audit(hosts)
@@ -311,7 +315,7 @@ def test_command_gate_is_decided_by_its_exit_code(tree: Tree) -> None:
     }
 
 
-def test_gate_that_cannot_be_simulated_is_unknown(tree: Tree) -> None:
+def test_check_that_uses_shell_a_loop_or_chdir_is_reported_as_inconclusive(tree: Tree) -> None:
     tree.roles(
         check="- name: In a shell\n  shell: a | b\n  changed_when: false\n"
         + ON
@@ -352,7 +356,7 @@ def test_templated_include_role_is_resolved_per_host(tree: Tree) -> None:
     }
 
 
-def test_play_targets_groups_created_by_earlier_plays(tree: Tree) -> None:
+def test_audit_follows_a_play_that_targets_a_group_created_by_group_by(tree: Tree) -> None:
     tree.roles(
         "group",
         group="- group_by: {key: made}\n  when: plugin != 'none'\n",
@@ -384,7 +388,7 @@ def test_missing_role_is_not_an_error_if_its_include_is_skipped(tree: Tree) -> N
     }
 
 
-def test_unresolvable_include_makes_its_candidate_gates_unknown(tree: Tree) -> None:
+def test_checks_behind_an_include_with_an_undefined_role_name_are_inconclusive(tree: Tree) -> None:
     tree.roles(
         "main",
         main="- name: Choose\n  include_role: {name: 'plugin_{{ nobody_sets_it }}'}\n",
@@ -402,7 +406,7 @@ def test_unresolvable_include_makes_its_candidate_gates_unknown(tree: Tree) -> N
     )
 
 
-def test_check_in_a_newly_added_file_is_found(tree: Tree) -> None:
+def test_assert_in_a_role_newly_added_to_kubespray_is_found_and_evaluated(tree: Tree) -> None:
     tree.roles(old="- name: Old\n  assert: {that: true}\n" + ON)
     assert states(tree.audit()) == {"old": {"h1": "passes"}}
     tree.roles(
@@ -452,7 +456,7 @@ def test_checks_that_cannot_be_disabled_are_evaluated_too(tree: Tree) -> None:
     }
 
 
-def test_value_that_raises_an_evaluation_error_fails_and_cannot_be_waived(tree: Tree) -> None:
+def test_assert_that_raises_a_template_error_fails_and_cannot_be_waived(tree: Tree) -> None:
     tree.roles(
         check="- name: New enough\n  assert:\n    that: given is version('1.33.0', '>=')\n    msg: too old\n"
         + ON
@@ -471,7 +475,7 @@ def test_value_that_raises_an_evaluation_error_fails_and_cannot_be_waived(tree: 
     assert (gate["fixed"], gate["waivable"]) == (False, False)
 
 
-def test_fix_for_unsupported_kube_version_lists_supported_versions(tree: Tree) -> None:
+def test_error_for_an_unsupported_kube_version_lists_the_supported_versions(tree: Tree) -> None:
     name = "Download_file | Check if requested Kubernetes are supported"
     tree.roles(
         check=f"- name: {name}\n  assert:\n    that: kube_version in kubelet_checksums[image_arch]\n"

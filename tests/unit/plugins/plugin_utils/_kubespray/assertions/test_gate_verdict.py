@@ -34,7 +34,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions.
         ((NOT_RUN, PASSES, UNKNOWN, FAILS, PASSES), FAILS),
     ],
 )
-def test_failure_wins_and_otherwise_the_first_verdict_that_ran(
+def test_repeated_check_fails_if_any_run_fails_and_otherwise_uses_the_first_result(
     states: tuple[str, ...], counts: str
 ) -> None:
     findings = Findings()
@@ -43,7 +43,7 @@ def test_failure_wins_and_otherwise_the_first_verdict_that_ran(
     assert findings.verdicts == {"gate": {"n1": Verdict(counts)}}
 
 
-def test_verdicts_are_stored_per_gate_and_host() -> None:
+def test_check_results_are_stored_per_check_and_host() -> None:
     findings = Findings()
     findings.add("one", "n1", Verdict(FAILS))
     findings.add("one", "n2", Verdict(PASSES))
@@ -54,7 +54,7 @@ def test_verdicts_are_stored_per_gate_and_host() -> None:
     }
 
 
-def test_requests_are_deduplicated_per_host() -> None:
+def test_identical_probe_requests_for_a_host_are_deduplicated() -> None:
     findings = Findings()
     for host in ("n1", "n1", "n2"):
         findings.request(host, {"kind": "stat", "path": "/x"})

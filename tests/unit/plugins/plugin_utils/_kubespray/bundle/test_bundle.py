@@ -94,7 +94,9 @@ def test_partial_download_resumes_if_the_server_supports_ranges(
     assert _Handler.asked == asked
 
 
-def test_all_failures_are_reported_and_successful_downloads_kept(web: str, tmp_path: Path) -> None:
+def test_all_failed_downloads_are_reported_and_successful_ones_stay_on_disk(
+    web: str, tmp_path: Path
+) -> None:
     wrong = sha(b"other")
     files = [file(web), file(web, "none"), file(web, "wrong", wrong)]
     with pytest.raises(fetch.FetchError) as caught:
@@ -151,7 +153,9 @@ def remote(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 PAUSE = Image("registry.k8s.io/pause:3.10", ("amd64",))
 
 
-def test_image_is_recorded_by_its_manifest_digest(remote: Path, tmp_path: Path) -> None:
+def test_fetched_image_is_listed_with_its_manifest_digest_path_and_size(
+    remote: Path, tmp_path: Path
+) -> None:
     records = fetch.fetch([PAUSE], tmp_path, lambda _text: None)
     manifest = (remote / "manifest.json").read_bytes()
     assert records[PAUSE.name]["digest"] == sha(manifest)
@@ -184,7 +188,9 @@ def test_image_that_lacks_a_requested_architecture_is_an_error(
     assert "--all" in (tmp_path / "asked").read_text()
 
 
-def test_failed_fetch_keeps_the_existing_image(remote: Path, tmp_path: Path) -> None:
+def test_failed_image_fetch_does_not_delete_the_previously_fetched_copy(
+    remote: Path, tmp_path: Path
+) -> None:
     """For example, a second architecture is added while there is no internet access."""
     PAUSE.fetch(tmp_path)
     (tmp_path / "bin" / "skopeo").write_text("#!/bin/sh\nexit 1\n")
@@ -211,7 +217,9 @@ def test_kubeadm_lists_images_even_if_the_bundled_binary_is_not_executable(tmp_p
     assert program.stat().st_mode & 0o777 == 0o644
 
 
-def test_packages_are_selected_by_their_conditions(tmp_path: Path) -> None:
+def test_bundle_includes_os_packages_whose_conditions_are_true_or_not_yet_known(
+    tmp_path: Path,
+) -> None:
     """A package whose condition is known only at run time is included, since an extra package is harmless."""
     listed = {
         "curl": [],

@@ -27,7 +27,7 @@ def release(directory: Path) -> Path:
 MARK = folders.run(os.getpid())
 
 
-def test_make_creates_the_directories_and_the_run_marker(
+def test_new_installation_gets_private_directories_and_an_in_progress_marker_file(
     tmp_path: Path, directory: Path, release: Path
 ) -> None:
     made = folders.make(directory, release, MARK)
@@ -39,7 +39,7 @@ def test_make_creates_the_directories_and_the_run_marker(
     assert (release / folders.MARK).read_text() == MARK
 
 
-def test_undo_removes_everything_that_make_created(
+def test_cleanup_after_a_failed_installation_removes_every_directory_it_created(
     tmp_path: Path, directory: Path, release: Path
 ) -> None:
     made = folders.make(directory, release, MARK)
@@ -50,7 +50,7 @@ def test_undo_removes_everything_that_make_created(
     assert list(tmp_path.iterdir()) == []
 
 
-def test_undo_keeps_files_that_others_created_meanwhile(
+def test_cleanup_after_a_failed_installation_spares_files_created_by_others(
     tmp_path: Path, directory: Path, release: Path
 ) -> None:
     made = folders.make(directory, release, MARK)
@@ -65,7 +65,9 @@ def test_undo_keeps_files_that_others_created_meanwhile(
     assert (tmp_path / "clusters" / "b").is_dir()
 
 
-def test_release_of_another_run_is_left_alone(directory: Path, release: Path) -> None:
+def test_installation_directory_of_another_run_is_neither_removed_nor_reused(
+    directory: Path, release: Path
+) -> None:
     folders.make(directory, release, "1 999")
 
     assert folders.undo([], release, MARK) == []
@@ -75,14 +77,16 @@ def test_release_of_another_run_is_left_alone(directory: Path, release: Path) ->
     assert (release / folders.MARK).read_text() == "1 999"
 
 
-def test_failed_make_leaves_nothing_behind(tmp_path: Path, directory: Path) -> None:
+def test_failure_to_create_the_installation_directory_leaves_no_parent_directories(
+    tmp_path: Path, directory: Path
+) -> None:
     with pytest.raises(OSError, match="File name too long"):
         folders.make(directory, directory / ("x" * 300), MARK)
 
     assert list(tmp_path.iterdir()) == []
 
 
-def test_make_leaves_nothing_behind_on_a_full_disk(
+def test_full_disk_leaves_no_installation_directories_behind(
     tmp_path: Path, directory: Path, release: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def full(path: Path, *_arguments: object, **_more: object) -> None:
@@ -96,7 +100,7 @@ def test_make_leaves_nothing_behind_on_a_full_disk(
     assert list(tmp_path.iterdir()) == []
 
 
-def test_active_run_is_detected_on_macos(
+def test_installation_in_progress_is_detected_on_macos_without_proc(
     directory: Path, release: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """macOS has no /proc, but an installation that another run is still creating must not be removed."""
@@ -111,7 +115,9 @@ def test_active_run_is_detected_on_macos(
         assert not folders.is_being_installed(release)
 
 
-def test_run_is_active_only_while_its_process_exists(directory: Path, release: Path) -> None:
+def test_installation_is_in_progress_only_while_the_installing_process_exists(
+    directory: Path, release: Path
+) -> None:
     assert not folders.is_being_installed(release)
     folders.make(directory, release, MARK)
     assert folders.is_being_installed(release)

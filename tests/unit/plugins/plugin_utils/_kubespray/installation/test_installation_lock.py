@@ -47,7 +47,9 @@ def test_second_run_fails_with_the_pid_of_the_lock_holder(
     lock.take(tmp_path, mark(other))
 
 
-def test_lock_of_an_exited_run_is_stale(tmp_path: Path, other: subprocess.Popen[bytes]) -> None:
+def test_lock_held_by_an_exited_process_can_be_acquired(
+    tmp_path: Path, other: subprocess.Popen[bytes]
+) -> None:
     lock.take(tmp_path, mark(other))
     other.kill()
     other.wait()
@@ -77,7 +79,7 @@ def test_lock_file_with_invalid_content_is_ignored(tmp_path: Path, text: str) ->
     assert (tmp_path / lock.FILE).read_text() == mark()
 
 
-def test_lock_works_without_flock(
+def test_lock_excludes_a_second_run_even_if_flock_is_unsupported(
     tmp_path: Path, other: subprocess.Popen[bytes], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Locking a directory fails on NFS, which may hold the home directory."""

@@ -61,7 +61,7 @@ def test_bare_commit_hash_is_rejected(version: str) -> None:
     )
 
 
-def test_directory_name_without_a_slash_gets_a_hint(
+def test_unknown_ref_that_matches_a_local_directory_gets_a_hint_to_add_dot_slash(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "kubespray").mkdir()
@@ -73,7 +73,7 @@ def test_directory_name_without_a_slash_gets_a_hint(
 
 
 @pytest.mark.parametrize("version", ["/srv/kubespray", "./k", "../k", ".", "..", "~/k", "~me/k"])
-def test_paths_are_recognised_as_directories(version: str) -> None:
+def test_kubespray_version_that_looks_like_a_path_is_treated_as_a_directory(version: str) -> None:
     assert origin.is_folder(version)
 
 
@@ -174,7 +174,7 @@ def test_missing_repository_is_reported_without_the_proxy_password(tmp_path: Pat
     assert "secret" not in said
 
 
-def test_dubious_ownership_is_recognised_in_any_locale(
+def test_git_dubious_ownership_error_is_recognised_in_any_locale(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The fake git prints the message of git 2.39, with a German prefix unless LC_ALL is C."""
@@ -208,7 +208,7 @@ def test_missing_git_is_reported_with_the_install_command(monkeypatch: pytest.Mo
     )
 
 
-def test_directory_identity_depends_on_its_content(checkout: Path) -> None:
+def test_identity_hash_of_a_local_checkout_changes_with_its_content(checkout: Path) -> None:
     one = origin.of_folder(checkout)
     assert (one.kind, one.version, one.place) == ("path", "9.9.9", str(checkout))
     (checkout / "meta" / "runtime.yml").write_text("requires_ansible: '>=2.18.0,<2.19'")
@@ -230,7 +230,7 @@ def test_missing_or_non_kubespray_directory_is_rejected(tmp_path: Path) -> None:
     )
 
 
-def test_version_installed_fails_without_the_kubespray_collection(
+def test_kubespray_version_set_to_installed_fails_if_the_collection_is_missing(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(collection, "find", lambda: None)
@@ -242,7 +242,7 @@ def test_version_installed_fails_without_the_kubespray_collection(
     )
 
 
-def test_installed_collection_is_distinguished_from_a_checkout(
+def test_installed_collection_is_distinguished_from_a_checkout_by_its_manifest_json(
     checkout: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(collection, "find", lambda: checkout)

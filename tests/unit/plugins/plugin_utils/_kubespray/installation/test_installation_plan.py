@@ -47,7 +47,7 @@ def own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def complete(made: Plan) -> Plan:
-    """Simulate applying a plan: install the release, write its record and link it as current."""
+    """Simulate applying a plan: install the release, write its release.json and link it as current."""
     install(made.release)
     text = json.dumps(
         {"path": str(made.release), "digest": made.digest, "origin": asdict(made.origin)}
@@ -73,7 +73,7 @@ def mistakes(wanted: Wanted) -> list[str]:
     return list(caught.value.mistakes)
 
 
-def test_plan_for_a_new_directory_creates_nothing_yet(tmp_path: Path) -> None:
+def test_planning_an_installation_in_a_new_directory_writes_nothing(tmp_path: Path) -> None:
     made = make(tmp_path / "a" / "prod")
     assert (made.ready, made.current, made.changes) == (False, None, True)
     assert made.release.parent == tmp_path / "a" / "prod" / ".k8n" / "controller"
@@ -82,7 +82,9 @@ def test_plan_for_a_new_directory_creates_nothing_yet(tmp_path: Path) -> None:
     assert not (tmp_path / "a").exists()
 
 
-def test_the_default_is_the_tested_version_from_github(tmp_path: Path, monkeypatch: Any) -> None:
+def test_kubespray_defaults_to_the_tested_version_from_github(
+    tmp_path: Path, monkeypatch: Any
+) -> None:
     asked: list[str] = []
 
     def refs(source: str, proxy: str) -> dict[str, str]:
@@ -94,7 +96,7 @@ def test_the_default_is_the_tested_version_from_github(tmp_path: Path, monkeypat
     assert asked == [collection.SOURCE]
 
 
-def test_second_run_finds_the_release_without_network_access(
+def test_second_run_reuses_the_existing_installation_without_network_access(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     first = complete(make(tmp_path))
@@ -105,14 +107,16 @@ def test_second_run_finds_the_release_without_network_access(
     assert second.text() == f"Kubespray v1 (tag, 111111111111) is installed in {first.release}"
 
 
-def test_installed_tag_keeps_its_source_unless_another_is_given(tmp_path: Path) -> None:
+def test_installed_tag_reuses_its_git_repository_unless_another_is_given(tmp_path: Path) -> None:
     first = complete(make(tmp_path, source="https://example.org/mirror.git"))
     assert make(tmp_path).origin == first.origin
     other = make(tmp_path, source="https://example.org/fork.git")
     assert other.origin.place == "https://example.org/fork.git"
 
 
-def test_moved_branch_needs_a_new_release(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_branch_with_a_new_commit_requires_a_new_installation(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     first = complete(make(tmp_path, "dev"))
     assert make(tmp_path, "dev").ready
     monkeypatch.setattr(origin, "remote_refs", lambda *_: {"refs/heads/dev": "e" * 40})
@@ -124,18 +128,22 @@ def test_moved_branch_needs_a_new_release(tmp_path: Path, monkeypatch: pytest.Mo
 @pytest.mark.parametrize(
     "more", [{"ara": True}, {"python": sys.executable}, {"lock_file": __file__}], ids=str
 )
-def test_ara_python_or_lock_file_needs_a_new_release(tmp_path: Path, more: dict[str, Any]) -> None:
+def test_changing_the_ara_python_or_lock_file_option_requires_a_new_installation(
+    tmp_path: Path, more: dict[str, Any]
+) -> None:
     complete(make(tmp_path))
     assert not make(tmp_path, **more).ready
 
 
-def test_wheelhouse_or_proxy_does_not_need_a_new_release(tmp_path: Path) -> None:
+def test_changing_the_wheelhouse_or_proxy_option_reuses_the_installation(tmp_path: Path) -> None:
     """These options change only where the same packages are downloaded from."""
     complete(make(tmp_path))
     assert make(tmp_path, wheelhouse=str(tmp_path), proxy="http://p:1").ready
 
 
-def test_code_change_in_this_collection_needs_a_new_release(tmp_path: Path, own: Path) -> None:
+def test_code_change_in_this_collection_requires_a_new_installation(
+    tmp_path: Path, own: Path
+) -> None:
     complete(make(tmp_path))
     write(own / "tests" / "a.py", "what does not run does not count")
     assert make(tmp_path).ready
@@ -180,7 +188,7 @@ def test_moved_tag_is_installed_again_if_its_new_commit_is_pinned(
         assert make(tmp_path, f"v3@{commit}").origin.identity == commit
 
 
-def test_upgrade_keeps_the_previous_release_and_removes_older_ones(tmp_path: Path) -> None:
+def test_upgrade_retains_the_previous_installation_and_removes_older_ones(tmp_path: Path) -> None:
     one = complete(make(tmp_path, "v1"))
     two = complete(make(tmp_path, "v2"))
     three = make(tmp_path, "v3")
@@ -201,7 +209,9 @@ def test_upgrade_keeps_the_previous_release_and_removes_older_ones(tmp_path: Pat
     )
 
 
-def test_rollback_installs_nothing(tmp_path: Path) -> None:
+def test_switching_back_to_the_previous_kubespray_version_reuses_its_installation(
+    tmp_path: Path,
+) -> None:
     one = complete(make(tmp_path, "v1"))
     two = complete(make(tmp_path, "v2"))
     back = make(tmp_path, "v1")
@@ -212,13 +222,13 @@ def test_rollback_installs_nothing(tmp_path: Path) -> None:
     assert make(tmp_path, "v1").release == one.release
 
 
-def test_running_release_is_not_removed(tmp_path: Path) -> None:
+def test_installation_that_ansible_is_running_from_is_not_removed(tmp_path: Path) -> None:
     one = complete(make(tmp_path, "v1"))
     complete(make(tmp_path, "v2"))
     assert make(tmp_path, "v3", running=one.release / "venv").obsolete == []
 
 
-def test_incomplete_release_is_reported_and_replaced(tmp_path: Path) -> None:
+def test_incomplete_installation_is_reported_and_replaced(tmp_path: Path) -> None:
     one = complete(make(tmp_path, "v1"))
     interrupted = make(tmp_path, "v2")
     interrupted.release.mkdir()
@@ -229,7 +239,9 @@ def test_incomplete_release_is_reported_and_replaced(tmp_path: Path) -> None:
     assert f"Incomplete installation to remove: {interrupted.release}" in again.text()
 
 
-def test_copied_directory_has_no_release_to_roll_back_to(tmp_path: Path) -> None:
+def test_installation_in_a_copied_cluster_directory_is_treated_as_incomplete(
+    tmp_path: Path,
+) -> None:
     """A venv works only at the path where it was created."""
     one = complete(make(tmp_path / "prod"))
     shutil.copytree(tmp_path / "prod", tmp_path / "staging", symlinks=True)
@@ -239,7 +251,7 @@ def test_copied_directory_has_no_release_to_roll_back_to(tmp_path: Path) -> None
     assert "which is kept for rollback" not in made.text()
 
 
-def test_damaged_release_is_reinstalled_under_a_new_name(tmp_path: Path) -> None:
+def test_damaged_installation_is_reinstalled_under_a_new_name(tmp_path: Path) -> None:
     damaged = complete(make(tmp_path, "v1"))
     (damaged.release / "venv" / "bin" / "python").unlink()
     again = make(tmp_path, "v1")
@@ -248,7 +260,9 @@ def test_damaged_release_is_reinstalled_under_a_new_name(tmp_path: Path) -> None
     assert again.current == damaged.release
 
 
-def test_release_is_found_through_a_symlinked_directory(tmp_path: Path) -> None:
+def test_existing_installation_is_found_through_a_symlinked_cluster_directory(
+    tmp_path: Path,
+) -> None:
     complete(make(tmp_path / "prod"))
     (tmp_path / "link").symlink_to(tmp_path / "prod")
     through = make(tmp_path / "link")
@@ -298,7 +312,7 @@ def test_invalid_proxy_is_rejected_before_querying_the_repository(tmp_path: Path
     ]
 
 
-def test_directory_below_a_file_or_with_a_colon_is_rejected(tmp_path: Path) -> None:
+def test_k8n_dir_below_a_regular_file_or_containing_a_colon_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
     assert mistakes(Wanted(str(tmp_path / "file" / "prod"), "v1")) == [
         f"k8n_dir is {tmp_path}/file/prod, but {tmp_path}/file is not a directory."
@@ -322,7 +336,7 @@ def test_os_error_is_reported_as_a_plain_message(tmp_path: Path) -> None:
     assert mistakes(Wanted(str(path), "v1")) == [f"{path}: File name too long."]
 
 
-def test_directory_in_a_build_ignored_path_of_the_collection_is_allowed(own: Path) -> None:
+def test_k8n_dir_inside_the_collection_is_allowed_under_a_build_ignore_path(own: Path) -> None:
     assert make(own / ".cache" / "prod").release.is_relative_to(own)
 
 
@@ -339,12 +353,12 @@ def test_directory_inside_the_kubespray_checkout_is_rejected(tmp_path: Path) -> 
     ]
 
 
-def test_facts_are_json_serialisable(tmp_path: Path) -> None:
+def test_installation_plan_is_json_serialisable_for_use_as_ansible_facts(tmp_path: Path) -> None:
     facts = make(tmp_path).facts()
     assert json.loads(json.dumps(facts)) == facts
 
 
-def test_release_being_installed_by_another_run_is_not_removed_or_reused(tmp_path: Path) -> None:
+def test_installation_in_progress_in_another_run_is_not_removed_or_reused(tmp_path: Path) -> None:
     made = make(tmp_path)
     made.release.mkdir(parents=True)
     (made.release / folders.MARK).write_text(folders.run(os.getpid()))

@@ -39,21 +39,21 @@ PYENV = [
         (">=2.30,<2.31", (13, None)),
     ],
 )
-def test_python_bounds_follow_the_ansible_core_range(
+def test_supported_python_versions_are_derived_from_the_ansible_core_version_range(
     window: str, wanted: tuple[int, int | None]
 ) -> None:
     assert pythons.bounds(SpecifierSet(window)) == wanted
 
 
-def test_core_python_table_has_no_gaps() -> None:
+def test_table_of_supported_pythons_skips_no_ansible_core_minor_version() -> None:
     assert list(CORE_PYTHONS) == [f"2.{minor}" for minor in range(17, 17 + len(CORE_PYTHONS))]
 
 
-def test_system_python_is_preferred() -> None:
+def test_system_python_is_preferred_over_pyenv_versions() -> None:
     assert pythons.choose([*PYENV, DEBIAN_12], V2_31) is DEBIAN_12
 
 
-def test_newest_supported_python_is_the_fallback() -> None:
+def test_newest_supported_python_is_chosen_if_there_is_no_system_python() -> None:
     chosen = pythons.choose(PYENV, V2_31)
     assert chosen is not None
     assert chosen.text == "3.13.0"
@@ -93,12 +93,12 @@ def test_uv_and_pyenv_are_suggested_if_apt_has_no_suitable_python() -> None:
     )
 
 
-def test_unknown_ansible_core_has_no_maximum_python() -> None:
+def test_ansible_core_newer_than_any_known_release_has_no_maximum_python_version() -> None:
     said = pythons.no_python_error([], SpecifierSet(">=2.30"), [])
     assert said.startswith("runs on Python 3.13 or later with venv; found none.")
 
 
-def test_discovery_finds_the_running_python_outside_its_venv() -> None:
+def test_python_discovery_finds_the_base_interpreter_of_the_running_venv() -> None:
     found = pythons.on_this_machine("/no/such/folder")
     assert sys.version_info[:3] in [python.version for python in found]
     for python in found:
@@ -139,7 +139,7 @@ def test_discovery_honours_pyenv_root(tmp_path: Path, monkeypatch: pytest.Monkey
     ],
     ids=["PyPy", "free-threaded"],
 )
-def test_unusual_python_build_is_used_only_if_given_explicitly(
+def test_pypy_or_free_threaded_python_is_used_only_if_given_explicitly(
     unusual: str, tmp_path: Path
 ) -> None:
     program = fake_python(tmp_path, unusual)
@@ -149,7 +149,9 @@ def test_unusual_python_build_is_used_only_if_given_explicitly(
     assert (named.path, named.usual) == (str(program), False)
 
 
-def test_probe_output_without_build_details_means_a_standard_build(tmp_path: Path) -> None:
+def test_python_that_reports_no_build_details_is_treated_as_standard_cpython(
+    tmp_path: Path,
+) -> None:
     program = tmp_path / "python3"
     program.write_text(
         """#!/bin/sh\necho '{"path": "/p", "version": [3, 12, 1], "venv": true}'\n"""
@@ -190,7 +192,7 @@ def test_kubespray_too_old_for_this_collection_is_rejected() -> None:
     )
 
 
-def test_core_python_table_starts_at_the_minimum_ansible_core() -> None:
+def test_table_of_supported_pythons_starts_at_the_minimum_ansible_core_version() -> None:
     runtime = Path(pythons.__file__).parents[4] / "meta" / "runtime.yml"
     lowest = yaml.safe_load(runtime.read_text())["requires_ansible"]
     assert lowest.startswith(f">={next(iter(CORE_PYTHONS))}.")

@@ -28,7 +28,7 @@ def lacks(path: Path, ara: bool = False) -> list[str]:
     return rest
 
 
-def test_complete_release_passes_the_check(sound: Path) -> None:
+def test_installation_with_all_dependencies_passes_validation(sound: Path) -> None:
     assert release.check(sound, ara=False) == release.ValidRelease("2.31.0", "2.18.19", PYTHON)
 
 
@@ -51,14 +51,18 @@ def test_all_missing_or_mismatched_dependencies_are_reported_together(sound: Pat
     ]
 
 
-def test_collection_absent_from_the_ansible_package_is_reported(sound: Path) -> None:
+def test_required_collection_that_is_not_installed_or_bundled_with_ansible_is_reported(
+    sound: Path,
+) -> None:
     shutil.rmtree(sound / "venv" / "lib" / MINOR / "site-packages" / "ansible_collections")
     assert lacks(sound) == [
         "  - the collection ansible.utils >=2.5.0: not installed, and not part of the ansible package"
     ]
 
 
-def test_collection_in_the_release_shadows_the_ansible_package(sound: Path) -> None:
+def test_separately_installed_collection_takes_precedence_over_the_one_bundled_with_ansible(
+    sound: Path,
+) -> None:
     manifest(release.collection(sound, "ansible.utils"), "2.0.0")
     assert lacks(sound) == ["  - the collection ansible.utils >=2.5.0: 2.0.0 is installed"]
 
@@ -89,13 +93,13 @@ def test_removed_python_interpreter_is_reported(sound: Path) -> None:
     assert str(caught.value).startswith(f"{python} does not start: ")
 
 
-def test_packages_are_missing_after_a_system_python_upgrade(sound: Path) -> None:
+def test_packages_are_reported_missing_after_a_system_python_upgrade(sound: Path) -> None:
     """The upgraded python3 starts, but uses a different site-packages directory."""
     (sound / "venv" / "lib" / MINOR).rename(sound / "venv" / "lib" / "python3.2")
     assert "  - ansible==11.13.0: not installed" in lacks(sound)
 
 
-def test_release_without_kubespray_is_an_error(sound: Path) -> None:
+def test_installation_without_the_kubespray_collection_fails_validation(sound: Path) -> None:
     shutil.rmtree(release.collection(sound, "kubernetes_sigs.kubespray"))
     with pytest.raises(release.ReleaseError, match=r"Cannot read .*/kubespray/meta/runtime\.yml"):
         release.check(sound, ara=False)
@@ -105,7 +109,9 @@ def record(folder: Path, **data: object) -> None:
     (folder / "release.json").write_text(json.dumps(data))
 
 
-def test_release_record_is_valid_only_at_its_original_path(sound: Path, tmp_path: Path) -> None:
+def test_release_json_is_ignored_if_the_installation_directory_was_moved(
+    sound: Path, tmp_path: Path
+) -> None:
     assert release.record(sound) is None
     origin = {"kind": "tag", "version": "v2.31.0", "place": "/k", "identity": "abc"}
     record(sound, path=str(sound), digest="1", origin=origin)
@@ -122,13 +128,13 @@ def test_release_record_is_valid_only_at_its_original_path(sound: Path, tmp_path
 
 
 @pytest.mark.parametrize("text", ["", "{", "[]", "{}", '{"path": 1}'])
-def test_a_broken_record_is_an_error(sound: Path, text: str) -> None:
+def test_corrupt_release_json_is_an_error(sound: Path, text: str) -> None:
     (sound / "release.json").write_text(text)
     with pytest.raises(StateError, match="cannot be read"):
         release.record(sound)
 
 
-def test_usage_message_ends_with_a_pasteable_command() -> None:
+def test_usage_message_ends_with_a_shell_quoted_command_to_source_activate() -> None:
     said = release.usage(release.ValidRelease("2.31.0", "2.18.19", "3.11.2"), "/srv/a b/activate")
     assert said == (
         "Kubespray 2.31.0, ansible-core 2.18.19, Python 3.11.2. To use them in this shell:\n"

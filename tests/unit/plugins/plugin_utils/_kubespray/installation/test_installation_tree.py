@@ -17,7 +17,7 @@ def fill(root: Path) -> Path:
     return root
 
 
-def test_digest_ignores_location_and_generated_files(tmp_path: Path) -> None:
+def test_directory_digest_ignores_its_location_and_generated_files(tmp_path: Path) -> None:
     one, two = fill(tmp_path / "one"), fill(tmp_path / "two")
     for noise in (".git/HEAD", "plugins/__pycache__/a.pyc", "venv/pyvenv.cfg", "venv/bin/python"):
         (two / noise).parent.mkdir(parents=True, exist_ok=True)
@@ -26,7 +26,9 @@ def test_digest_ignores_location_and_generated_files(tmp_path: Path) -> None:
     assert tree.digest(one) == tree.digest(two)
 
 
-def test_digest_changes_with_content_names_and_symlinks(tmp_path: Path) -> None:
+def test_directory_digest_changes_with_file_content_file_names_and_symlink_targets(
+    tmp_path: Path,
+) -> None:
     root = fill(tmp_path)
     seen = {tree.digest(root)}
     (root / "roles" / "one" / "main.yml").write_text("- fail:\n")

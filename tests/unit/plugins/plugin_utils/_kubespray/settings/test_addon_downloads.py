@@ -41,7 +41,7 @@ def real():
 
 
 @needs_kubespray
-def test_every_image_in_a_manifest_is_accounted_for(real):
+def test_every_kubespray_role_with_images_outside_the_downloads_list_is_known(real):
     listed = {f"{each.get('repo')}:{each.get('tag')}" for each in real.raw("downloads").values()}
     roles = {
         str(path.parent.relative_to(ROOT / "roles"))
@@ -98,7 +98,7 @@ def test_downloads_include_files_and_images_that_roles_fetch_directly(real, vari
 
 
 @needs_kubespray
-def test_a_bundle_does_not_pull_an_addon_from_the_offline_registry(real):
+def test_bundle_fetches_addon_images_from_the_public_registry_not_the_offline_one(real):
     own = {
         "registry_host": "r:5000",
         "local_path_provisioner_helper_image_repo": "r:5000/library/busybox",
@@ -176,7 +176,7 @@ def test_proxy_checksum_and_image_settings_are_validated(tmp_path, variables, ex
     assert "secret" not in str(found)
 
 
-def test_old_skopeo_is_rejected(monkeypatch):
+def test_skopeo_older_than_the_minimum_version_is_rejected(monkeypatch):
     monkeypatch.setattr(images, "run", lambda *_argv: "skopeo version 1.13.3")
     images.require_skopeo()
     monkeypatch.setattr(images, "run", lambda *_argv: "skopeo version 1.4.1")
@@ -184,7 +184,9 @@ def test_old_skopeo_is_rejected(monkeypatch):
         images.require_skopeo()
 
 
-def test_a_pinned_image_is_fetched_by_digest_with_its_index(monkeypatch, tmp_path):
+def test_image_pinned_by_digest_is_fetched_by_that_digest_for_all_architectures(
+    monkeypatch, tmp_path
+):
     argv: list[str] = []
     monkeypatch.setattr(images, "run", lambda *given: argv.extend(given))
     image = images.Image.of(f"a.io/b:1@{DIGEST}", ("amd64",))
@@ -192,7 +194,9 @@ def test_a_pinned_image_is_fetched_by_digest_with_its_index(monkeypatch, tmp_pat
     assert (image.name, argv[-3:-1]) == ("a.io/b:1", ["--all", f"docker://a.io/b@{DIGEST}"])
 
 
-def test_an_addon_image_that_cannot_be_fetched_is_named(monkeypatch, tmp_path):
+def test_addon_image_that_cannot_be_fetched_is_listed_as_missing_in_the_bundle_manifest(
+    monkeypatch, tmp_path
+):
     """curl, kubeadm and skopeo are mocks."""
 
     def skopeo(*_argv):
@@ -220,7 +224,7 @@ def test_an_addon_image_that_cannot_be_fetched_is_named(monkeypatch, tmp_path):
     assert [each["prefix"] for each in mirrors] == ["{{ registry_host }}", "docker.io"]
 
 
-def test_the_users_cilium_values_stay_out_of_the_manifest(tmp_path):
+def test_user_defined_cilium_helm_values_are_not_copied_into_the_bundle_manifest(tmp_path):
     values = host_values(tmp_path, {"kube_network_plugin": "cilium"})
     written = offline.variables(values, [])
     assert not addons.cilium_uses_digests(values.beside(written))

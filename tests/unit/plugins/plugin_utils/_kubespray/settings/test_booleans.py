@@ -48,7 +48,7 @@ def find(folder: Path, line: str, given: dict[str, Any], strict: bool = False) -
         ("enabled: {{ drain }}", False),
     ],
 )
-def test_string_is_reported_only_if_used_as_a_bare_condition(
+def test_boolean_given_as_a_string_is_reported_only_if_used_as_a_bare_condition(
     tmp_path: Path, line: str, misread: bool
 ) -> None:
     wanted = [AsText("drain", "false", False, ())] if misread else []
@@ -68,7 +68,7 @@ def test_string_is_reported_only_if_used_as_a_bare_condition(
         ("", False, False),
     ],
 )
-def test_true_string_is_reported_only_with_strict_conditionals(
+def test_string_true_is_reported_only_if_ansible_requires_boolean_conditionals(
     tmp_path: Path, value: object, lenient: bool, strict: bool
 ) -> None:
     found = [bool(find(tmp_path, "when: drain", {"drain": value}, each)) for each in (False, True)]
@@ -82,12 +82,12 @@ def test_ignore_assert_errors_and_ansible_variables_are_not_reported(
     assert find(tmp_path, f"when: not {name}", {name: "no"}) == []
 
 
-def test_finding_names_the_line_that_sets_the_variable(tmp_path: Path) -> None:
+def test_string_boolean_is_reported_with_the_file_and_line_that_set_it(tmp_path: Path) -> None:
     (tmp_path / "hosts.ini").write_text("[all:vars]\ndrain=false\n")
     assert find(tmp_path, "when: drain", {"drain": "false"})[0].places == ("hosts.ini:2",)
 
 
-def test_warning_text_for_string_booleans() -> None:
+def test_warning_for_a_string_boolean_explains_the_effect_and_how_to_write_a_boolean() -> None:
     found = [AsText("drain_nodes", "no", False, ("hosts.ini:2",)), AsText("a", "true", True, ())]
     judged = wrong.judge([], {}, versions.read("2.32.0", "", lambda _name: None), as_text=found)
     assert judged.problems == [

@@ -91,7 +91,7 @@ def test_changed_setting_is_reported_with_its_hosts(given: Given) -> None:
     assert given(of_one, kubelet_max_pods=200).changed(before) == {"kubelet_max_pods": ["n3"]}
 
 
-def test_unset_variable_equals_the_kubespray_default(given: Given) -> None:
+def test_setting_a_variable_to_its_kubespray_default_is_not_a_change(given: Given) -> None:
     nothing = given().digests
     assert nothing == {"n1": {}, "n2": {}, "n3": {}}
     assert given(kubelet_max_pods=110).changed(nothing) == {}
@@ -104,7 +104,7 @@ def test_unset_variable_equals_the_kubespray_default(given: Given) -> None:
     assert [*given().changed(given(kubelet_max_pods=111).digests)] == ["kubelet_max_pods"]
 
 
-def test_template_is_compared_by_its_value_on_each_host(given: Given) -> None:
+def test_templated_setting_is_compared_by_its_rendered_value_on_each_host(given: Given) -> None:
     text = "{{ most + 10 if 'kube_node' in group_names else most }}"
     before = given(kubelet_max_pods=text, most=200).digests
     assert before["n1"] != before["n2"] == before["n3"]
@@ -131,7 +131,7 @@ def test_moving_the_inventory_is_not_a_change(given: Given) -> None:
     assert given(kubelet_extra="{{ inventory_dir }}/b").changed(here) != {}
 
 
-def test_digests_are_stable_across_ansible_versions_and_runs(given: Given) -> None:
+def test_setting_digests_are_stable_across_ansible_versions_and_runs(given: Given) -> None:
     """A templated number may be 120 or '120', and the union filter returns its items in any order."""
     number = given(kubelet_max_pods="{{ 100 + 20 }}").digests
     assert given(kubelet_max_pods=120).digests == given(kubelet_max_pods="120").digests == number
@@ -143,9 +143,11 @@ def test_digests_are_stable_across_ansible_versions_and_runs(given: Given) -> No
 
 
 @pytest.mark.parametrize("name", ["any_errors_fatal", "download_run_once", "etcd_retries"])
-def test_variables_that_only_control_the_run_are_not_recorded(given: Given, name: str) -> None:
+def test_retry_and_download_variables_that_do_not_affect_the_cluster_are_not_tracked(
+    given: Given, name: str
+) -> None:
     assert given(**{name: 1}).digests["n1"] == {}
-    # The variable is also ignored if an existing record contains it.
+    # The variable is also ignored if an existing state file contains it.
     assert given().changed({"n1": {name: "1"}}) == {}
 
 
@@ -166,18 +168,22 @@ def test_new_host_is_not_reported_as_changed(given: Given) -> None:
         {"kubelet_extra": "{{ mine }}", "mine": {"password": "1234"}},
     ],
 )  # fmt: skip
-def test_possible_secret_has_no_plain_digest(given: Given, variables: dict[str, Any]) -> None:
+def test_setting_that_may_contain_a_secret_is_not_stored_as_an_unkeyed_hash(
+    given: Given, variables: dict[str, Any]
+) -> None:
     assert given(**variables).digests["n1"] == {}
 
 
-def test_vault_encrypted_value_has_no_plain_digest(given: Given) -> None:
+def test_vault_encrypted_setting_is_not_stored_as_an_unkeyed_hash(given: Given) -> None:
     vault = VaultLib([("default", VaultSecret(PASSWORD))])
     lines = vault.encrypt("1234").decode().splitlines()
     text = "kubelet_extra: !vault |\n" + "".join(f"  {line}\n" for line in lines)
     assert given({"group_vars/all.yml": text}).digests["n1"] == {}
 
 
-def test_boolean_is_not_a_secret_whatever_its_name(given: Given) -> None:
+def test_boolean_setting_is_not_treated_as_a_secret_even_if_its_name_contains_token(
+    given: Given,
+) -> None:
     before = given(kubelet_token_webhook=True).digests
     assert [*before["n1"]] == ["kubelet_token_webhook"]
     assert "True" not in json.dumps(before)
@@ -206,7 +212,7 @@ def encrypted(text):
     return VaultLib([("default", VaultSecret(PASSWORD))]).encrypt(text).decode()
 
 
-def test_a_change_shows_both_values_and_its_source(given):
+def test_changed_setting_is_shown_with_old_and_new_value_and_the_file_that_sets_it(given):
     before = stored(given(kubelet_max_pods=200))
     files = {
         "host_vars/n3.yml": {"kubelet_max_pods": 50},
@@ -240,7 +246,9 @@ def test_a_change_shows_both_values_and_its_source(given):
         lambda secret: "registries: !vault |\n  " + encrypted(secret).replace("\n", "\n  "),
     ],
 )
-def test_a_secret_shows_as_changed_and_is_not_stored(given, content, monkeypatch):
+def test_changed_secret_is_reported_without_its_value_being_shown_or_stored(
+    given, content, monkeypatch
+):
     # From ansible-core 2.19 on, the command line sets up this context.
     if context := getattr(ansible_vault, "VaultSecretsContext", None):
         monkeypatch.setattr(context, "_current", context([("default", VaultSecret(PASSWORD))]))
@@ -260,7 +268,7 @@ def test_a_secret_shows_as_changed_and_is_not_stored(given, content, monkeypatch
 
 
 @pytest.mark.parametrize("key", [None, b"another"])
-def test_without_the_key_a_secret_is_reported_as_not_compared(given, key):
+def test_secret_is_reported_as_not_compared_if_the_hash_key_is_missing_or_different(given, key):
     before = stored(given(kube_admin_password="a"))
     assert review(before, given(kube_admin_password="a"), key) == []
     assert since(before, given(kube_admin_password="a"), key).uncompared() == [
@@ -270,7 +278,7 @@ def test_without_the_key_a_secret_is_reported_as_not_compared(given, key):
     assert "changed" in review(stored(given()), given(kube_admin_password="a"), key)[0]
 
 
-def test_version_1_is_migrated_without_a_false_or_lost_change(given):
+def test_settings_file_in_format_1_is_migrated_without_inventing_or_losing_a_change(given):
     same = {"kube_admin_password": "a", "registries": ["r"]}
     old = json.dumps({"version": 1, "hosts": given(kubelet_max_pods=200, **same).digests})
     assert review(old, given(kubelet_max_pods=200, **same)) == []
@@ -294,7 +302,9 @@ def test_version_1_is_migrated_without_a_false_or_lost_change(given):
         ("kubelet_max_pods", 1, 2, False),
     ],
 )
-def test_risky_changes_to_recorded_settings_need_confirmation(given, name, old, new, refused):
+def test_risky_setting_change_such_as_disabling_secret_encryption_needs_confirmation(
+    given, name, old, new, refused
+):
     history = since(stored(given(**{name: old})), given(**{name: new}))
     view = SimpleNamespace(control_plane=["n1"])
     risks = guard.risks_of(view, {"n1": {"unreachable": True}}, history)

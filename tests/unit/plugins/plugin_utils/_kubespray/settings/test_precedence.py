@@ -119,7 +119,7 @@ def here(folder: Path, root: Path, **play_vars: Any) -> Values:
 
 
 @pytest.mark.parametrize("behaviour", ["replace", "merge"])
-def test_precedence_matches_a_real_ansible_task(
+def test_variable_precedence_matches_that_of_a_real_ansible_task(
     tmp_path: Path, behaviour: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(C, "DEFAULT_HASH_BEHAVIOUR", behaviour)
@@ -140,7 +140,9 @@ def test_precedence_matches_a_real_ansible_task(
 
 
 @real_kubespray.needs_kubespray
-def test_values_match_a_real_task_with_the_installed_kubespray(tmp_path: Path) -> None:
+def test_resolved_kubespray_defaults_match_the_values_in_a_real_ansible_task(
+    tmp_path: Path,
+) -> None:
     tree(tmp_path)
     given = tmp_path / "inventory/group_vars/k8s_cluster.yml"
     own = {

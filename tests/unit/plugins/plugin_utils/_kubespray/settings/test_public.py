@@ -66,7 +66,7 @@ PUBLIC = [
     ],
     ids=["nothing set", "a bundle served", "the user's own offline settings"],
 )
-def test_bundle_downloads_from_the_public_urls(
+def test_offline_bundle_is_built_from_public_urls_even_if_an_offline_mirror_is_set(
     write: Callable[..., Path], values: Make, inventory: dict[str, Any]
 ) -> None:
     root = write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})
@@ -86,7 +86,7 @@ def test_offline_mirror_uses_the_same_paths_as_the_public_urls(
     ]
 
 
-def test_custom_online_mirror_is_used_for_the_bundle(
+def test_offline_bundle_is_downloaded_through_a_custom_online_mirror_if_one_is_set(
     write: Callable[..., Path], values: Make
 ) -> None:
     root = write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})
@@ -105,7 +105,7 @@ def test_custom_online_mirror_is_used_for_the_bundle(
         "{{ my_mirror }}/github",
     ],
 )
-def test_custom_mirror_becomes_an_offline_path_without_credentials(
+def test_offline_path_derived_from_a_custom_mirror_url_contains_no_credentials(
     write: Callable[..., Path], values: Make, own: str
 ) -> None:
     root = write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})

@@ -140,7 +140,7 @@ def test_inventory_overrides_the_settings_of_a_real_kubespray() -> None:
         ({"kubelet_fail_cgroup_v1": False, "kubelet_config_extra_args": {"failCgroupV1": True}}, True, True),
     ],
 )  # fmt: skip
-def test_whether_kubelet_and_kubeadm_reject_cgroup_v1(
+def test_cgroup_v1_support_of_kubelet_and_kubeadm_follows_kube_version_and_fail_cgroup_v1(
     write: Callable[..., Path], given: dict[str, Any], fails: bool, refuses: bool
 ) -> None:
     defaults = {"kube_version": "1.35.4", "kubelet_fail_cgroup_v1": True, **given}
@@ -158,7 +158,7 @@ def test_whether_kubelet_and_kubeadm_reject_cgroup_v1(
         (None, []),
     ],
 )
-def test_ignored_kubeadm_preflight_errors_are_normalised(
+def test_ignored_kubeadm_preflight_errors_are_rendered_trimmed_and_lower_cased(
     write: Callable[..., Path], given: Any, ignored: list[str]
 ) -> None:
     defaults = {"kubeadm_ignore_preflight_errors": given}
@@ -199,7 +199,9 @@ GROUPS = {
 
 @needs_kubespray
 @pytest.mark.parametrize("root", INSTALLED.values(), ids=INSTALLED.keys())
-def test_no_proxy_is_computed_for_a_real_kubespray(root: Path) -> None:
+def test_no_proxy_lists_cluster_hosts_load_balancer_and_subnets_for_a_real_kubespray(
+    root: Path,
+) -> None:
     given: dict[str, Any] = {
         "hostvars": HOSTVARS,
         "groups": GROUPS,
@@ -222,7 +224,7 @@ def test_no_proxy_is_computed_for_a_real_kubespray(root: Path) -> None:
     assert read(root, **{**given, "https_proxy": None})["no_proxy"] is None
 
 
-def test_settings_of_an_empty_kubespray_are_unknown(write: Callable[..., Path]) -> None:
+def test_settings_that_kubespray_does_not_define_are_none(write: Callable[..., Path]) -> None:
     root = write(**{"kubespray_defaults/defaults/main/main.yml": {"kube_version": "{{ nowhere }}"}})
     found = made(root)
     assert found["kubespray"] == {"version": "9.9.9", "path": str(root)}

@@ -61,7 +61,9 @@ def test_encapsulation_follows_the_network_plugin_settings(
     assert network.encapsulation(found, plugin) == encapsulation
 
 
-def test_dual_stack_has_two_networks_and_two_node_prefixes(values: Make) -> None:
+def test_dual_stack_settings_have_ipv4_and_ipv6_pod_subnets_service_subnets_and_prefixes(
+    values: Make,
+) -> None:
     found = network.read(
         values(
             kube_network_plugin="cilium", kube_proxy_mode="nftables", ipv4_stack="yes", ipv6_stack=True,
@@ -238,7 +240,7 @@ def test_control_plane_and_node_ports_are_listed(values: Make) -> None:
         ({"localhost": False}, None, None),
     ],
 )
-def test_local_load_balancer_ports_follow_kubespray_conditions(
+def test_nginx_or_haproxy_ports_are_listed_only_for_hosts_where_kubespray_deploys_the_proxy(
     write: Callable[..., Path],
     values: Make,
     variables: dict[str, Any],
@@ -304,7 +306,7 @@ def test_local_load_balancer_ports_follow_kubespray_conditions(
         ("macvlan", {}, {}),
     ],
 )  # fmt: skip
-def test_ports_between_hosts_of_each_network_plugin(
+def test_node_to_node_ports_depend_on_the_network_plugin_and_its_encapsulation(
     values: Make, plugin: str, variables: dict[str, Any], wanted: dict[int, str]
 ) -> None:
     found = values(kube_network_plugin=plugin, ipv4_stack=True, ipv6_stack=False, **variables)
@@ -411,7 +413,7 @@ def test_only_enabled_downloads_are_listed(write: Callable[..., Path], values: M
 
 
 def test_kubeadm_images_are_listed_for_a_custom_registry(values: Make) -> None:
-    """The images are listed even if no bundle records them. An image from a bundle also has its digest."""
+    """The images are listed even without an offline bundle. An image from a bundle also has its digest."""
     given = {
         "registry_host": "r:5000",
         "kubeadm_image_repo": "r:5000/k8s",
@@ -527,7 +529,7 @@ def test_invalid_registry_names_are_reported_with_a_correction(values: Make) -> 
     ]
 
 
-def test_no_correction_is_suggested_for_an_unusable_registry_name() -> None:
+def test_no_correction_is_suggested_for_an_empty_or_garbled_registry_name() -> None:
     assert images.suggested("http:// a b") == ""
     assert images.suggested("") == ""
 
@@ -584,7 +586,9 @@ GOOD = versions.Kubernetes("2.31.0", "1.35.4", KNOWN)
         ),
     ],
 )
-def test_unsupported_kube_version_blocks(wanted: str, fix: str) -> None:
+def test_unsupported_kube_version_fails_the_check_and_suggests_a_supported_one(
+    wanted: str, fix: str
+) -> None:
     assert wrong.judge([], {}, GOOD._replace(wanted=wanted)).problems == [
         block(
             "kube_version_unknown",
@@ -596,14 +600,18 @@ def test_unsupported_kube_version_blocks(wanted: str, fix: str) -> None:
 
 
 @pytest.mark.parametrize("found", [GOOD._replace(wanted=None), GOOD._replace(known=())])
-def test_kube_version_check_is_unknown_without_version_data(found: versions.Kubernetes) -> None:
+def test_kube_version_check_is_inconclusive_if_the_requested_or_supported_versions_are_unknown(
+    found: versions.Kubernetes,
+) -> None:
     judged = wrong.judge([], {}, found)
 
     assert [each.id for each in judged.unknown] == ["kube_version_unknown"]
     assert judged.problems == []
 
 
-def test_supported_versions_need_kubeadm_kubelet_and_kubectl_checksums(values: Make) -> None:
+def test_kube_version_is_supported_only_with_kubeadm_kubelet_and_kubectl_checksums(
+    values: Make,
+) -> None:
     found = values(
         kube_version="1.35.4",
         kubeadm_checksums={"amd64": {"1.35.4": "a", "1.9.0": "b"}, "arm64": {"1.34.10": "c"}},
@@ -618,7 +626,7 @@ def test_supported_versions_need_kubeadm_kubelet_and_kubectl_checksums(values: M
     )
 
 
-def test_messages_for_invalid_registry_and_download_url() -> None:
+def test_invalid_registry_host_and_download_url_fail_the_check_with_a_suggested_fix() -> None:
     judged = wrong.judge(
         [images.InvalidName("registry_host", "http://r/", "r")], {"a_url": "b/c"}, GOOD
     )
@@ -685,7 +693,7 @@ def test_malformed_containerd_mirrors_are_reported(values: Make, given: object, 
     )
 
 
-def test_each_architecture_evaluates_its_own_variables(values):
+def test_variables_derived_from_ansible_architecture_are_evaluated_per_architecture(values):
     given = values(
         host_architecture=trusted("{{ ansible_architecture }}"),
         image_arch=trusted("linux-{{ host_architecture }}"),

@@ -35,14 +35,14 @@ def test_inventory_overrides_defaults_but_not_role_vars_or_extra_vars(
     ]  # fmt: skip
 
 
-def test_role_default_overrides_the_shared_default(
+def test_role_default_overrides_the_value_in_kubespray_defaults(
     write: Callable[..., Path], values: Callable[..., Values]
 ) -> None:
     write(**{DEFAULTS: {"a": "shared"}, "kubernetes/node/defaults/main.yml": {"a": "own"}})
     assert values().get("a") == "own"
 
 
-def test_missing_facts_fall_back_to_a_typical_host(
+def test_missing_facts_default_to_those_of_an_x86_64_debian_host(
     write: Callable[..., Path], values: Callable[..., Values]
 ) -> None:
     write(**{DEFAULTS: {"a": "{{ ansible_architecture }} {{ ansible_facts['os_family'] }}"}})
@@ -74,7 +74,7 @@ def test_undefined_broken_or_wrongly_typed_value_is_none(
         (["seen.rc == 0", "mode == 'ipvs'"], False),
     ],
 )
-def test_condition_is_true_false_or_unknown_until_run_time(
+def test_when_condition_evaluates_to_true_false_or_none_if_it_needs_run_time_results(
     conditions: object, holds: bool | None, values: Callable[..., Values]
 ) -> None:
     assert values(plugin="calico", mode="nftables").holds(conditions) is holds

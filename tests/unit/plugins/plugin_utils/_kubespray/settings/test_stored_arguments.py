@@ -28,7 +28,7 @@ def api_server(flags):
     }
 
 
-def test_only_arguments_that_are_no_longer_configured_are_dropped():
+def test_only_flags_no_longer_in_the_inventory_are_removed_from_the_kubeadm_config_map():
     kept = {"profiling": "False", "mine": "0", "enable-admission-plugins": "NodeRestriction"}
     stored = {
         **kept,
@@ -58,7 +58,7 @@ def test_component_feature_gates_override_the_global_ones():
     assert found == (["A"], {"featureGates": {"B": False}})
 
 
-def test_without_kubesprays_template_no_flag_is_dropped():
+def test_no_api_server_flag_is_removed_if_kubesprays_built_in_flags_are_unknown():
     stored = api_server({"encryption-provider-config": "/x"})
     assert pruned("kubeadm-config", stored, own=()) == ([], stored)
 

@@ -81,7 +81,7 @@ def test_variable_referenced_by_a_user_template_is_not_reported() -> None:
     assert find({"kube_domain": "x", "hostvars": {"n1": {"y": "{{ kube_domain }}"}}}) != []
 
 
-def test_finding_names_the_file_and_line(tmp_path: Path) -> None:
+def test_unused_variable_is_reported_with_its_file_and_line(tmp_path: Path) -> None:
     folder = tmp_path / "group_vars" / "all"
     folder.mkdir(parents=True)
     (folder / "mine.yml").write_text("a: 1\nkube_netwrok_plugin: calico\n")
@@ -91,7 +91,7 @@ def test_finding_names_the_file_and_line(tmp_path: Path) -> None:
     assert find({"kube_netwrok_plugin": 1}, tmp_path / "none")[0].places == ()
 
 
-def test_deeply_nested_values_are_not_searched() -> None:
+def test_search_for_variable_references_stops_at_a_maximum_nesting_depth() -> None:
     endless: list[Any] = ["{{ kube_domain }}"]
     for _level in range(40):
         endless = [endless, endless]
@@ -108,13 +108,13 @@ def judged(*found: Unread) -> list[Any]:
 
 
 @pytest.mark.parametrize("own", [["etcd_backup_*", "kube_team"], "etcd_backup_bucket, kube_team"])
-def test_k8n_own_variables_suppresses_the_finding(own):
+def test_variables_listed_in_k8n_own_variables_are_not_reported_as_unused(own):
     given = dict.fromkeys(["etcd_backup_bucket", "kube_team", "kube_teams"], "x")
     assert len(find(given)) == 3
     assert [each.name for each in find({**given, "k8n_own_variables": own})] == ["kube_teams"]
 
 
-def test_warning_text_for_unused_variables() -> None:
+def test_warning_for_an_unused_variable_suggests_renaming_or_removing_it() -> None:
     own = " If your own plays use it, add its name to the list k8n_own_variables."
     assert judged(
         Unread("dowload_run_once", "download_run_once", ("group_vars/all/x.yml:3",)),

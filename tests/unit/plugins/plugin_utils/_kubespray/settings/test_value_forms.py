@@ -34,23 +34,23 @@ def _vaulted(monkeypatch):
     return load
 
 
-def test_a_vaulted_virtual_ip_is_not_taken_for_an_external_load_balancer(vaulted, tmp_path):
+def test_vault_encrypted_kube_vip_address_is_recognised_as_the_virtual_ip(vaulted, tmp_path):
     values = vaulted("kube_vip_address", "192.0.2.9", kube_vip_enabled=True)
     assert api_endpoint.read(tmp_path, values)["virtual_ip"] == "192.0.2.9"
 
 
-def test_a_vaulted_proxy_is_checked_and_not_shown(vaulted):
+def test_vault_encrypted_proxy_url_is_validated_without_showing_its_password(vaulted):
     values = vaulted("http_proxy", "me:hunter2@proxy.example.com:3128")
     (problem,) = downloads.judge(values, {"urls": [], "images": []})
     assert problem["id"] == "proxy_invalid"
     assert "hunter2" not in str(problem)
 
 
-def test_a_value_that_cannot_be_decrypted_is_unknown(vaulted):
+def test_vault_value_that_cannot_be_decrypted_resolves_to_none(vaulted):
     assert vaulted("bin_dir", "/opt/bin", b"wrong").text("bin_dir") is None
 
 
-def test_a_single_nameserver_counts(tmp_path):
+def test_nameservers_given_as_a_string_is_read_as_a_list_of_one(tmp_path):
     values = Values({"nameservers": "192.0.2.53", "cloud_resolver": []}, DataLoader())
     assert dns.read(tmp_path, values, ())["nameservers"] == ["192.0.2.53"]
 
@@ -64,5 +64,5 @@ def test_a_single_nameserver_counts(tmp_path):
         ({"kube_router_run_router": "false"}, None),
     ],
 )
-def test_kube_router_needs_ipip_only_for_its_overlay(given, expected):
+def test_kube_router_uses_ipip_only_if_its_overlay_is_enabled(given, expected):
     assert network.encapsulation(Values(given, DataLoader()), "kube-router") == expected
