@@ -15,7 +15,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._child import (
 )
 
 
-def test_result_is_returned():
+def test_return_value_of_a_function_run_in_a_child_process_reaches_the_parent():
     assert Child(lambda: {"a": [1, "ü", None]}).result(5) == {"a": [1, "ü", None]}
 
 
@@ -36,7 +36,7 @@ def test_two_children_run_concurrently(tmp_path):
     assert [child.result(60) for child in children] == ["a", "b"]
 
 
-def test_hanging_call_is_killed_in_time():
+def test_hanging_child_process_is_killed_after_its_timeout():
     child = Child(lambda: time.sleep(60))
     started = time.monotonic()
 
@@ -48,7 +48,7 @@ def test_hanging_call_is_killed_in_time():
         os.kill(child._pid, 0)
 
 
-def test_timeout_counts_from_the_start_of_the_child():
+def test_timeout_is_measured_from_the_start_of_the_child_process():
     child = Child(lambda: time.sleep(60))
     child._started -= 50
     started = time.monotonic()
@@ -60,7 +60,7 @@ def test_timeout_counts_from_the_start_of_the_child():
 
 
 @pytest.mark.parametrize("call", [lambda: 1 / 0, lambda: os._exit(3), object])
-def test_call_without_a_result_raises_child_error(call, capfd):
+def test_child_process_that_crashes_or_returns_non_json_raises_child_error(call, capfd):
     with pytest.raises(ChildError, match="the child process exited without a result"):
         Child(call).result(5)
 

@@ -47,7 +47,9 @@ def test_missing_command_returns_status_2() -> None:
     )
 
 
-def test_files(tmp_path: Path) -> None:
+def test_files_are_reported_as_missing_symlink_or_directory_like_the_stat_module(
+    tmp_path: Path,
+) -> None:
     (tmp_path / "link").symlink_to(tmp_path)
     assert run({"kind": "stat", "path": str(tmp_path / "none")}, 1) == {
         "changed": False,

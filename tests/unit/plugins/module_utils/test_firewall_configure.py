@@ -63,7 +63,7 @@ def configured(root, name, answers, check_mode=False, **options):
     return configure({**OPTIONS, "name": name, **options}, run, check_mode, root), run
 
 
-def test_ssh_ports_come_from_sshd_socket_option_and_connection(root):
+def test_ssh_ports_are_gathered_from_sshd_its_socket_unit_the_option_and_the_connection(root):
     run = MockCommands(
         {
             "sshd": (0, "port 22\nlistenaddress [fd00::1]:23\nlistenaddress 0.0.0.0:24\n"),
@@ -73,7 +73,7 @@ def test_ssh_ports_come_from_sshd_socket_option_and_connection(root):
     assert ssh.find(run, [26], root) == ([23, 24, 25, 26, 2222], CONNECTION)
 
 
-def test_ssh_and_the_rollback_come_before_enabling(root):
+def test_ssh_is_allowed_and_a_rollback_is_scheduled_before_ufw_is_enabled(root):
     result, run = configured(root, "ufw", {})
     assert result["unconfirmed"]
     assert any(line.startswith("ufw allow proto tcp from any to any port 2222 ") for line in run)
@@ -82,21 +82,21 @@ def test_ssh_and_the_rollback_come_before_enabling(root):
 
 
 @pytest.mark.parametrize("name", ["ufw", "firewalld"])
-def test_check_mode_only_reads(root, name):
+def test_check_mode_reports_a_change_but_runs_only_read_only_commands(root, name):
     result, run = configured(root, name, {}, check_mode=True)
     assert result["changed"]
     assert {line.split()[1] for line in run} <= {"status", "show", "-T", "is-active", "is-enabled"}
     assert not (root / "etc").exists()
 
 
-def test_an_active_firewall_does_not_open_ssh_to_everyone(root):
+def test_ssh_is_not_opened_to_all_sources_if_the_firewall_is_already_active(root):
     assert "2222" not in configured(root, "ufw", UFW_ON)[0]["after"]
     after = configured(root, "firewalld", FIREWALLD_ON)[0]["after"]
     (rule,) = [line for line in after.splitlines() if "2222" in line]
     assert '<source address="10.9.9.9"/>' in rule
 
 
-def test_ufw_deletes_only_its_own_rules_and_never_one_for_ssh(root):
+def test_only_obsolete_k8n_rules_are_deleted_from_ufw_and_never_one_that_allows_ssh(root):
     added = """ufw allow 80/tcp
 ufw allow 2000:3000/tcp comment 'k8n: allow proto tcp from any to any port 2000:3000'
 ufw route allow from 10.5.0.0/16 comment 'k8n: route allow from 10.5.0.0/16'
@@ -105,7 +105,7 @@ ufw route allow from 10.5.0.0/16 comment 'k8n: route allow from 10.5.0.0/16'
     assert [line for line in run if "delete" in line] == ["ufw route delete allow from 10.5.0.0/16"]
 
 
-def test_a_failed_reload_is_repeated(root):
+def test_failed_firewalld_reload_is_retried_on_the_next_run(root):
     with pytest.raises(FirewallError, match="exited with status 1: busy"):
         configured(root, "firewalld", {**FIREWALLD_ON, "firewall-cmd": (1, "busy")})
     assert "firewall-cmd --reload" in configured(root, "firewalld", FIREWALLD_ON)[1]
@@ -118,7 +118,7 @@ def test_rules_can_be_added_without_enabling_the_firewall(root):
     assert run[-1].startswith("ufw allow")
 
 
-def test_pod_subnet_stays_in_its_existing_zone(root):
+def test_pod_subnet_that_is_already_in_a_firewalld_zone_is_not_added_to_another(root):
     zones = root / "etc/firewalld/zones"
     zones.mkdir(parents=True)
     (zones / "trusted.xml").write_text(
@@ -147,6 +147,8 @@ def test_conflicting_firewall_old_firewalld_or_unknown_ssh_port_is_refused(root)
 @pytest.mark.parametrize(
     ("previous", "error"), [(CONNECTION, "reused"), ("other", "was disabled again")]
 )
-def test_confirmation_fails_on_a_reused_connection_or_after_a_rollback(root, previous, error):
+def test_firewall_confirmation_fails_on_a_reused_ssh_connection_or_after_a_rollback(
+    root, previous, error
+):
     with pytest.raises(FirewallError, match=error):
         confirm("ufw", previous, MockCommands({}), False, root)

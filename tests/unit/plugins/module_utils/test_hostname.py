@@ -50,7 +50,7 @@ SILENT = Lookup([], None, 10.0088, answered=False)
         ("localhost", True),
     ],
 )
-def test_name_is_looked_up_in_the_hosts_file(name, known):
+def test_etc_hosts_lookup_matches_whole_names_case_insensitively_and_skips_comments(name, known):
     assert in_hosts(HOSTS, name) is known
 
 
@@ -63,7 +63,7 @@ def test_name_is_looked_up_in_the_hosts_file(name, known):
         ("# only\n", None),
     ],
 )
-def test_static_name_skips_comments_and_blank_lines(text, name):
+def test_etc_hostname_parser_skips_comments_and_blank_lines(text, name):
     assert static_name(text) == name
 
 
@@ -107,12 +107,12 @@ def test_invalid_names_are_rejected_with_a_reason(name, fault):
         ("a" * 70, "a" * 63),
     ],
 )
-def test_suggested_name_is_valid(name, form):
+def test_replacement_suggested_for_an_invalid_hostname_is_valid(name, form):
     assert valid_form(name) == form
     assert name_fault(form) is None
 
 
-def test_read_names_tolerates_a_missing_or_binary_hostname_file(tmp_path):
+def test_missing_or_binary_etc_hostname_does_not_raise_an_error(tmp_path):
     (tmp_path / "hostname").write_bytes(b"stat\xffic\n")
 
     assert read_names(tmp_path / "hostname").static == "stat\ufffdic"
@@ -152,7 +152,7 @@ def test_matching_hostname_has_no_problems():
         ),
     ],
 )
-def test_hostname_that_differs_from_the_inventory_blocks(names, called):
+def test_hostname_that_differs_from_the_inventory_name_is_a_blocking_problem(names, called):
     values, problems = judge("node1", names, FOUND, hosts=True)
 
     assert values["matches"] is False
@@ -179,7 +179,7 @@ def test_hostname_that_differs_from_the_inventory_blocks(names, called):
         (SILENT, "none", "no name server answered in 10.0 s"),
     ],
 )
-def test_name_missing_from_the_hosts_file_warns(lookup, by, answer):
+def test_hostname_missing_from_etc_hosts_causes_a_warning(lookup, by, answer):
     values, problems = judge("node1", Names("node1", "node1"), lookup, hosts=False)
 
     assert values["resolved_by"] == by
@@ -201,7 +201,7 @@ def test_name_missing_from_the_hosts_file_warns(lookup, by, answer):
 @pytest.mark.parametrize(
     "canonical", ["localhost", "old.example.org", "node10", "x\x1b[2J.example.org"]
 )
-def test_fqdn_of_another_host_warns(canonical):
+def test_fqdn_whose_first_label_differs_from_the_hostname_causes_a_warning(canonical):
     _values, problems = judge(
         "node1", Names("node1", "node1"), FOUND._replace(canonical=canonical), hosts=True
     )
@@ -233,7 +233,7 @@ def test_matching_fqdn_is_accepted(canonical):
     )
 
 
-def test_invalid_inventory_name_blocks():
+def test_inventory_name_that_is_not_a_valid_hostname_is_a_blocking_problem():
     values, problems = judge("Node_1", Names("Node_1", "Node_1"), UNKNOWN, hosts=True)
 
     assert values["valid"] is False
@@ -247,14 +247,14 @@ def test_invalid_inventory_name_blocks():
     ]
 
 
-def test_invalid_current_hostname_is_only_a_mismatch():
+def test_invalid_current_hostname_is_reported_only_as_differing_from_the_inventory_name():
     values, problems = judge("node1", Names("Old_Name", "Old_Name"), FOUND, hosts=True)
 
     assert values["valid"] is False
     assert [problem["id"] for problem in problems] == ["hostname_mismatch"]
 
 
-def test_all_problems_are_reported_together():
+def test_invalid_name_mismatch_and_missing_etc_hosts_entry_are_reported_together():
     _values, problems = judge("Node_1", Names("old", "old"), SILENT, hosts=False)
 
     assert [problem["id"] for problem in problems] == [
@@ -280,7 +280,7 @@ def test_unresolvable_name_has_no_addresses(name):
     assert lookup.canonical is None
 
 
-def test_full_check_runs_on_this_machine():
+def test_hostname_check_reads_the_real_names_and_resolves_localhost():
     measured = HostnameCheck("localhost", timeout=10).measured()
 
     assert measured["hosts"] is True
@@ -288,7 +288,7 @@ def test_full_check_runs_on_this_machine():
     assert measured["lookup"]["answered"] is True
 
 
-def test_host_that_is_not_renamed_is_checked_by_its_current_name():
+def test_current_hostname_is_checked_if_kubespray_will_not_rename_the_host():
     names = Names("old-server", "old-server")
 
     values, problems = judge(
@@ -311,7 +311,9 @@ def test_host_that_is_not_renamed_is_checked_by_its_current_name():
 @pytest.mark.parametrize(
     ("renamed", "own"), [(None, "no-such-name"), (True, "no-such-name"), (False, None)]
 )
-def test_dns_lookup_uses_the_current_name_only_if_it_is_kept(renamed, own, monkeypatch):
+def test_dns_lookup_uses_the_inventory_name_unless_the_host_will_not_be_renamed(
+    renamed, own, monkeypatch
+):
     asked: list[str] = []
     monkeypatch.setattr(_hostname, "PendingLookup", asked.append)
 
@@ -321,7 +323,9 @@ def test_dns_lookup_uses_the_current_name_only_if_it_is_kept(renamed, own, monke
 
 
 @pytest.mark.parametrize(("renamed", "found"), [(None, False), (True, False), (False, True)])
-def test_hosts_file_lookup_uses_the_current_name_only_if_it_is_kept(renamed, found, monkeypatch):
+def test_etc_hosts_lookup_uses_the_inventory_name_unless_the_host_will_not_be_renamed(
+    renamed, found, monkeypatch
+):
     names = Names("old-server", "old-server")
     monkeypatch.setattr(_hostname, "read_names", lambda: names)
     monkeypatch.setattr(_hostname, "_read", lambda path: "127.0.1.1 old-server\n")

@@ -103,7 +103,7 @@ def free(address=A):
         return probe.getsockname()[1]
 
 
-def test_greeting_echoes_the_token_and_describes_the_host(agent):
+def test_first_agent_response_has_the_token_address_firewall_and_root_flag(agent):
     greeting = agent().greeting
 
     assert greeting["hello"] is True
@@ -111,14 +111,14 @@ def test_greeting_echoes_the_token_and_describes_the_host(agent):
     assert set(greeting) == {"hello", "address", "firewall", "root"}
 
 
-def test_agent_reports_its_time(agent):
+def test_agent_returns_the_current_time_of_its_host(agent):
     before = time.time()
     answer = agent().ask({"do": "time"})
 
     assert before <= answer["time"] <= time.time()
 
 
-def test_listening_ports_are_open(agent):
+def test_ports_on_which_another_agent_listens_are_reported_as_open(agent):
     number = free()
     assert agent().listen(A, ["tcp", number], ["udp", number])["ports"] == ["listening"] * 2
 
@@ -129,7 +129,7 @@ def test_listening_ports_are_open(agent):
     assert all(0 < seconds < 10 for seconds in answer["rtt"])
 
 
-def test_closed_ports_are_refused(agent):
+def test_ports_without_a_listener_are_reported_as_refused(agent):
     number = free()
 
     answer = agent().probe(A, ["tcp", number, True], ["udp", number, True], samples=3)
@@ -153,7 +153,7 @@ def test_udp_port_used_by_a_service_is_reported_in_use(agent, taken):
     assert agent().listen(A, ["udp", number])["ports"] == ["in_use"]
 
 
-def test_same_port_on_another_address_does_not_conflict(agent, taken):
+def test_agent_can_listen_on_a_port_that_is_in_use_only_on_another_address(agent, taken):
     number = taken(B).getsockname()[1]
 
     assert agent().listen(A, ["tcp", number])["ports"] == ["listening"]
@@ -168,7 +168,7 @@ def test_unresponsive_tcp_and_udp_ports_are_reported(agent, taken):
     assert answer["ports"] == ["silent", "timeout"]
 
 
-def test_response_from_another_service_is_reported_as_other(agent, taken):
+def test_port_is_reported_as_other_if_a_service_that_is_not_an_agent_responds(agent, taken):
     service = taken(A)
     asking = agent()
     command = {"address": A, "ports": [["tcp", service.getsockname()[1], True]]}
@@ -243,7 +243,7 @@ def test_connections_beyond_the_concurrency_limit_are_all_answered(agent, count)
     assert asked.probe(A, ["tcp", number, True])["ports"] == ["open"]
 
 
-def test_idle_foreign_connections_do_not_block_probes(agent):
+def test_idle_connections_from_other_clients_do_not_block_probes(agent):
     number = free()
     asked = agent()
     asked.listen(A, ["tcp", number])
@@ -258,7 +258,7 @@ def test_idle_foreign_connections_do_not_block_probes(agent):
 
 
 @pytest.mark.parametrize("times", [1, 2])
-def test_a_connection_that_is_closed_before_an_answer_is_tried_again(agent, taken, times):
+def test_tcp_probe_is_retried_once_if_the_connection_closes_without_a_response(agent, taken, times):
     service = taken(A)
     service.settimeout(60)
     asking = agent()
@@ -279,7 +279,7 @@ def test_a_connection_that_is_closed_before_an_answer_is_tried_again(agent, take
     assert answer == {"targets": [{"ports": ["open" if times == 1 else "closed"]}]}
 
 
-def test_results_keep_their_order_beyond_the_concurrency_limit(agent):
+def test_probe_results_are_in_request_order_with_more_targets_than_the_concurrency_limit(agent):
     number = free()
     agent().listen(A, ["tcp", number])
     closed = free(B)
@@ -294,7 +294,7 @@ def test_results_keep_their_order_beyond_the_concurrency_limit(agent):
     assert results == ["open", "refused"] * 300
 
 
-def test_packets_of_the_full_mtu_arrive(agent):
+def test_path_mtu_equals_the_interface_mtu_if_no_packets_are_dropped(agent):
     spare = agent().listen(A)["spare"]["udp"]
 
     mtu = agent().probe(A, mtu=spare)["mtu"]
@@ -330,7 +330,7 @@ class _LossyPath(threading.Thread):
                 self.socket.sendto(message[: _peer_agent.MESSAGE_BYTES], sender)
 
 
-def test_path_that_drops_large_packets_has_a_lower_mtu(agent):
+def test_measured_mtu_is_lower_if_the_path_drops_large_packets(agent):
     way = _LossyPath(1450, 600)
     way.start()
 
@@ -372,7 +372,7 @@ def test_agent_listens_on_all_addresses_if_the_given_one_is_not_local(agent):
     assert agent().probe(A, ["tcp", number, True])["ports"] == ["open"]
 
 
-def test_invalid_address_is_rejected(agent):
+def test_listening_on_an_invalid_address_returns_an_error(agent):
     assert agent().listen("no address", ["tcp", free()]) == {
         "ports": ["error"],
         "spare": {"tcp": 0, "udp": 0},
@@ -415,7 +415,7 @@ def test_each_command_resets_the_idle_timeout(agent):
         assert "time" in asked.ask({"do": "time"})
 
 
-def test_listening_ports_are_visible_without_root(taken):
+def test_agent_lists_the_hosts_listening_ports_without_root(taken):
     assert taken(A).getsockname()[1] in _peer_agent._listening()
 
 
@@ -431,7 +431,7 @@ def test_listening_ports_are_visible_without_root(taken):
         (None, "error"),
     ],
 )
-def test_socket_errors_map_to_outcomes(number, said):
+def test_socket_errno_is_translated_to_a_port_status_such_as_refused_or_timeout(number, said):
     assert _peer_agent.outcome(OSError(number, "") if number else OSError()) == said
 
 

@@ -69,11 +69,11 @@ RECORDED = [
 
 
 @pytest.mark.parametrize(("text", "status", "reason"), RECORDED)
-def test_real_sudo_messages_are_classified(text, status, reason):
+def test_recorded_sudo_error_messages_are_mapped_to_a_status_and_reason(text, status, reason):
     assert classify(Attempt(1, 0.01, text)) == (status, reason)
 
 
-def test_classify_success_and_timeout():
+def test_sudo_exit_0_is_classified_as_ok_and_no_exit_status_as_timed_out():
     assert classify(Attempt(0, 0.01, "sudo: unable to resolve host x: ...")) == ("ok", "")
     assert classify(Attempt(None, 30.0, "")) == ("timed_out", "")
 
@@ -101,7 +101,7 @@ class Recording:
         return Attempt(returncode, seconds, text)
 
 
-def test_passwordless_sudo_is_timed_once_per_sample():
+def test_passwordless_sudo_is_run_and_timed_the_requested_number_of_times():
     sudo = Recording(lambda password, tty: OK)
 
     assert probe(sudo, None, 3, 30) == Finding("passwordless", [0.3, 0.3, 0.3], "")
@@ -115,14 +115,14 @@ def test_password_is_not_sent_if_sudo_does_not_ask_for_it():
     assert sudo.calls == [(None, False)] * 2
 
 
-def test_a_quick_sudo_is_run_once():
+def test_sudo_timing_stops_after_one_fast_sample():
     sudo = Recording(lambda password, tty: OK, seconds=0.05)
 
     assert probe(sudo, None, 3, 30) == Finding("passwordless", [0.05], "")
     assert len(sudo.calls) == 1
 
 
-def test_a_sudo_that_was_slow_only_once_is_timed_again():
+def test_sudo_timing_is_repeated_after_a_slow_sample_until_one_is_fast():
     times = iter([0.9, 0.1, 0.1])
     sudo = Recording(lambda password, tty: OK)
 
@@ -132,7 +132,7 @@ def test_a_sudo_that_was_slow_only_once_is_timed_again():
     assert probe(timed, None, 3, 30).seconds == [0.9, 0.1]
 
 
-def test_a_slow_sudo_is_run_once():
+def test_sudo_timing_stops_after_one_very_slow_sample():
     sudo = Recording(lambda password, tty: OK, seconds=20.04)
 
     assert probe(sudo, None, 3, 30) == Finding("passwordless", [20.04], "")
@@ -154,7 +154,7 @@ def test_missing_password_is_reported_as_password_required():
     assert sudo.calls == [(None, False)]
 
 
-def test_wrong_password_is_tried_once_and_its_delay_is_not_counted():
+def test_wrong_password_is_tried_only_once_and_excluded_from_the_sudo_timing():
     times = iter([0.02, 2.4])
     sudo = Recording(lambda password, tty: WRONG if password else ASKS)
 
@@ -165,7 +165,7 @@ def test_wrong_password_is_tried_once_and_its_delay_is_not_counted():
     assert sudo.calls == [(None, False), ("nope", False)]
 
 
-def test_user_without_sudo_rights_is_detected_with_the_password():
+def test_user_missing_from_sudoers_is_reported_as_not_permitted_after_the_password_is_sent():
     sudo = Recording(lambda password, tty: NOT_NAMED if password else ASKS)
 
     finding = probe(sudo, "secret", 3, 30)
@@ -182,7 +182,9 @@ def test_user_without_sudo_rights_is_detected_with_the_password():
         (lambda password: NO_TTY, None, [0.01], "sudo requires a terminal", "requires_tty"),
     ],
 )
-def test_requiretty_is_probed_again_with_a_terminal(behind, password, seconds, reason, with_tty):
+def test_sudo_is_retried_with_a_terminal_if_sudoers_sets_requiretty(
+    behind, password, seconds, reason, with_tty
+):
     sudo = Recording(lambda password, tty: behind(password) if tty else NO_TTY)
 
     assert probe(sudo, password, 3, 30) == Finding("requires_tty", seconds, reason, with_tty)
@@ -224,7 +226,7 @@ def test_missing_or_unexecutable_sudo_is_reported(error, finding):
         (["sudoers", "adm"], False),
     ],
 )
-def test_sudo_wheel_and_admin_count_as_sudo_groups(groups, member):
+def test_only_the_groups_sudo_wheel_and_admin_are_treated_as_granting_sudo(groups, member):
     assert Login("server", groups).in_sudo_group is member
 
 
@@ -235,7 +237,7 @@ def test_current_user_and_groups_are_read():
     assert login.groups
 
 
-def test_root_needs_no_sudo(monkeypatch):
+def test_sudo_is_not_probed_if_the_ssh_user_is_root(monkeypatch):
     monkeypatch.setattr("os.getuid", lambda: 0)
 
     runs = measure(None, 3, 30)
@@ -260,7 +262,9 @@ WRAPPED = f"[sudo: {PROMPT}] Password:"
         ("", True, False),
     ],
 )
-def test_prompt_is_unknown_if_ansible_would_not_recognize_it(asked, wrapped, found):
+def test_status_is_prompt_unknown_if_ansible_would_not_recognize_the_password_prompt(
+    asked, wrapped, found
+):
     assert finds(asked, wrapped) is found
 
     def sudo(password, timeout, tty):

@@ -75,7 +75,7 @@ def test_working_sudo_has_no_problems(status):
     }
 
 
-def test_seconds_are_none_if_sudo_was_not_run():
+def test_sudo_duration_is_none_if_sudo_was_not_run():
     values, _problems = check(Finding("root", [], ""))
 
     assert values["seconds"] is None
@@ -160,13 +160,15 @@ def test_seconds_are_none_if_sudo_was_not_run():
         ),
     ],
 )
-def test_unusable_sudo_blocks_with_a_fix(status, login, problem_id, message, fix):
+def test_unusable_sudo_is_a_blocking_problem_with_a_suggested_fix(
+    status, login, problem_id, message, fix
+):
     _values, problems = check(Finding(status, [0.01], "it is no good."), login=login)
 
     assert only(problems) == problem_of(problem_id, "block", message, fix)
 
 
-def test_requiretty_blocks_with_pipelining():
+def test_requiretty_is_a_blocking_problem_if_pipelining_is_on():
     finding = Finding("requires_tty", [0.01], "", "passwordless")
 
     values, problems = check(finding, pipelining=True)
@@ -183,7 +185,7 @@ def test_requiretty_blocks_with_pipelining():
     )
 
 
-def test_requiretty_only_warns_without_pipelining():
+def test_requiretty_is_only_a_warning_if_pipelining_is_off():
     _values, problems = check(Finding("requires_tty", [0.01], "", "passwordless"))
 
     assert only(problems)["severity"] == "warn"
@@ -198,7 +200,7 @@ def test_requiretty_does_not_hide_other_sudo_problems():
     ]
 
 
-def test_sudo_timeout_blocks():
+def test_sudo_that_times_out_is_a_blocking_problem():
     values, problems = check(Finding("timed_out", [30.0], ""), resolves=False)
 
     assert values["hostname_resolves"] is False
@@ -221,7 +223,9 @@ def test_sudo_timeout_blocks():
         (20.0, None, "warn"),
     ],
 )
-def test_slow_sudo_warns_and_blocks_at_the_connection_timeout(median, timeout, severity):
+def test_slow_sudo_is_a_warning_below_the_connection_timeout_and_blocking_from_there(
+    median, timeout, severity
+):
     _values, problems = check(Finding("passwordless", [median], ""), timeout=timeout)
 
     assert [problem["severity"] for problem in problems] == ([severity] if severity else [])
@@ -253,14 +257,14 @@ def test_slow_sudo_with_a_resolved_hostname_suggests_other_causes():
     )
 
 
-def test_slow_password_prompt_reports_both_problems():
+def test_slow_sudo_that_needs_a_password_is_reported_as_two_problems():
     _values, problems = check(Finding("password_required", [20.0], "asks"), resolves=False)
 
     assert [problem["id"] for problem in problems] == ["sudo_password_required", "sudo_slow"]
 
 
 @pytest.mark.parametrize("password", ["secret", "pä ss'\"word\\", "password"])
-def test_hidden_password_is_decoded_again(password):
+def test_obfuscated_become_password_is_decoded_to_the_original(password):
     hidden = hide(password)
 
     assert password not in hidden
@@ -269,7 +273,7 @@ def test_hidden_password_is_decoded_again(password):
     ) == Control(password, True, 10.0)
 
 
-def test_unset_password_stays_none():
+def test_unset_become_password_is_decoded_as_none():
     params = {"become_password": None, "pipelining": False, "timeout": None, **COMMAND}
 
     assert control_from(params) == Control(None, False, None)
@@ -290,7 +294,7 @@ def test_unset_password_stays_none():
         ),
     ],
 )
-def test_prompt_that_ansible_does_not_recognize_blocks(asked, whose, exe):
+def test_password_prompt_that_ansible_does_not_recognize_is_a_blocking_problem(asked, whose, exe):
     [problem] = check(Finding("prompt_unknown", [0.01], asked))[1]
 
     assert problem == block(

@@ -41,7 +41,7 @@ def test_sudo_runs_non_interactively_without_a_password(fake_sudo):
     assert 0 < attempt.seconds < 10
 
 
-def test_the_password_comes_on_standard_input_only(fake_sudo):
+def test_password_is_passed_to_sudo_on_stdin_and_not_in_arguments_or_environment(fake_sudo):
     script = 'cat > "{dir}/stdin"; env > "{dir}/env"; echo "$@" > "{dir}/args"; exit 3'
     tmp_path = fake_sudo(script.replace("{dir}", '$(dirname "$0")'))
 
@@ -62,7 +62,7 @@ def test_stdout_and_stderr_are_both_captured(fake_sudo):
 
 
 @pytest.mark.parametrize("tty", [True, False])
-def test_sudo_gets_a_session_of_its_own(fake_sudo, tty):
+def test_sudo_runs_as_the_leader_of_a_new_process_session(fake_sudo, tty):
     fake_sudo('echo "$$ $(cut -d" " -f6 /proc/$$/stat)"')
 
     pid, session = run_sudo(None, 10, tty=tty).text.split()
@@ -87,7 +87,7 @@ def test_hanging_sudo_times_out(fake_sudo):
     assert 0.5 <= time.monotonic() - started < 30
 
 
-def test_a_sudo_that_cannot_be_killed_is_left_alone(fake_sudo, monkeypatch):
+def test_hanging_sudo_still_times_out_if_killing_it_is_not_permitted(fake_sudo, monkeypatch):
     fake_sudo("exec sleep 3")
 
     def forbidden(self):
@@ -123,7 +123,7 @@ def test_endless_output_is_truncated(fake_sudo):
     assert len(attempt.text) <= 65536
 
 
-def test_missing_sudo_raises(monkeypatch, tmp_path):
+def test_missing_sudo_raises_file_not_found_error(monkeypatch, tmp_path):
     monkeypatch.setenv("PATH", str(tmp_path))
 
     with pytest.raises(FileNotFoundError):
@@ -138,7 +138,9 @@ def test_missing_sudo_raises(monkeypatch, tmp_path):
         (b"you typed hunter2 wrong", "hunter2", "you typed ******** wrong"),
     ],
 )
-def test_clean_removes_prompt_control_characters_and_password(output, password, text):
+def test_prompt_control_characters_and_password_are_removed_from_sudo_output(
+    output, password, text
+):
     assert clean(output, password) == text
 
 

@@ -74,7 +74,7 @@ def shape(options, key):
 
 
 @pytest.mark.parametrize("module", SPECS, ids=lambda module: module.__name__.rpartition(".")[2])
-def test_documented_options_match_the_spec(module):
+def test_documented_options_match_the_argument_spec(module):
     assert shape(documented_options(module), "suboptions") == shape(SPECS[module], "options")
 
 
@@ -130,7 +130,7 @@ def test_node_probe_sshd_limits_are_documented():
 
 
 @pytest.mark.parametrize("module", SPECS, ids=lambda module: module.__name__.rpartition(".")[2])
-def test_every_module_documents_problems_in_the_same_way(module):
+def test_every_check_module_documents_the_same_problems_and_fix_return_values(module):
     problems, fix = returned(module)["problems"], returned(module)["fix"]
 
     assert list(problems["contains"]) == ["id", "severity", "message", "fix", "commands"]

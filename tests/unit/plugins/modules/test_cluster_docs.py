@@ -33,7 +33,7 @@ def test_cluster_probe_options_are_documented():
     assert options == [field.name for field in dataclasses.fields(Wanted)]
 
 
-def test_cluster_probe_samples_have_a_valid_format():
+def test_cluster_probe_return_samples_match_the_result_schema():
     returned = yaml.safe_load(cluster_probe.RETURN)
     # host_drift evaluates `settings`, so shape.PROBE does not include it.
     del returned["settings"]

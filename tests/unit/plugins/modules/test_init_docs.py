@@ -50,7 +50,7 @@ def shape(options, key):
 
 
 @pytest.mark.parametrize("module", ACTIONS, ids=lambda module: module.__name__.rpartition(".")[2])
-def test_documented_options_match_the_spec(module, monkeypatch):
+def test_documented_options_match_the_argument_spec_of_the_action_plugin(module, monkeypatch):
     def specified(self, argument_spec):
         raise Specified(argument_spec)
 

@@ -38,7 +38,7 @@ def keys(value: object) -> dict[str, Any]:
     return {key: keys(part) for key, part in value.items()}
 
 
-def test_every_value_of_kubespray_settings_is_documented(tmp_path: Path) -> None:
+def test_every_return_value_of_the_kubespray_settings_module_is_documented(tmp_path: Path) -> None:
     given = {
         "kube_version": "1.35.0",
         "calico_vxlan_mode": "Always",
@@ -67,7 +67,7 @@ def test_every_value_of_kubespray_settings_is_documented(tmp_path: Path) -> None
     assert judged <= set(documented)
 
 
-def test_every_value_of_between_check_is_documented() -> None:
+def test_every_return_value_of_the_between_check_module_is_documented() -> None:
     documented = yaml.safe_load(between_check.RETURN)
     found = check.check({"a": {"identity": {}}, "b": {"identity": {}}}, {}, 2)
     assert set(documented) == set(found)
@@ -77,7 +77,7 @@ def test_every_value_of_between_check_is_documented() -> None:
     assert set(documented["hosts"]["sample"]["node1"]) == set(found["cluster"])
 
 
-def test_the_options_of_between_check_are_documented() -> None:
+def test_options_of_the_between_check_module_match_its_argument_spec() -> None:
     documented = yaml.safe_load(between_check.DOCUMENTATION)["options"]
     described = {name: {key: value for key, value in option.items() if key not in ("description", "version_added")}
                  for name, option in documented.items()}  # fmt: skip

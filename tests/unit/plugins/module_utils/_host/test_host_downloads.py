@@ -83,21 +83,21 @@ def test_urls_for_other_architectures_are_not_requested(server):
     assert [path for _method, path, _range in server.asked] == ["/own"]
 
 
-def test_reachable_url_and_registry_pass(server):
+def test_reachable_download_url_and_registry_are_not_reported_as_failed(server):
     found = collect(urls=[f"{server.address}/kubelet"], registries=[{"host": server.address[7:]}])
 
     assert found == {"failed": [], "failed_registries": [], "proxies": []}
     assert sorted(server.asked) == [("GET", "/v2/", "bytes=0-0"), ("HEAD", "/kubelet", None)]
 
 
-def test_empty_list_makes_no_request(monkeypatch):
+def test_no_http_request_is_made_if_there_are_no_download_urls(monkeypatch):
     monkeypatch.setattr(web, "opener", lambda *_arguments: pytest.fail("it asked"))
 
     assert collect(urls=[]) == {"failed": [], "failed_registries": [], "proxies": []}
 
 
 @pytest.mark.parametrize("status", [403, 405])
-def test_first_byte_is_fetched_if_head_is_refused(server, status):
+def test_download_probe_falls_back_to_a_one_byte_get_if_head_is_refused(server, status):
     server.statuses["HEAD", "/x"] = status
 
     assert collect(urls=[f"{server.address}/x"])["failed"] == []
@@ -127,14 +127,14 @@ def test_refused_connection_and_invalid_urls_are_reported(closed):
 
 
 @pytest.mark.parametrize(("status", "failed"), [(401, False), (404, True), (500, True)])
-def test_registry_that_requires_credentials_counts_as_reachable(server, status, failed):
+def test_registry_is_reachable_on_http_401_but_not_on_404_or_500(server, status, failed):
     server.statuses["GET", "/v2/"] = status
     found = collect(registries=[{"host": server.address[7:], "mirrors": []}])
 
     assert bool(found["failed_registries"]) is failed
 
 
-def test_one_reachable_mirror_is_enough(server, closed):
+def test_registry_is_reachable_if_one_of_its_mirrors_responds(server, closed):
     found = collect(
         registries=[{"host": closed, "mirrors": [f"http://{closed}", f"{server.address}/v2/proxy"]}]
     )
@@ -150,7 +150,7 @@ def test_unreachable_registry_is_reported(closed):
 
 
 @pytest.mark.parametrize(("verify", "mode"), [(True, ssl.CERT_REQUIRED), (False, ssl.CERT_NONE)])
-def test_certificates_are_verified_only_if_requested(monkeypatch, verify, mode):
+def test_tls_certificates_are_verified_only_if_verification_is_enabled(monkeypatch, verify, mode):
     contexts = []
 
     class Handler(web._ResolvedOnce):
@@ -166,14 +166,14 @@ def test_certificates_are_verified_only_if_requested(monkeypatch, verify, mode):
     }
 
 
-def test_request_goes_through_the_proxy(server):
+def test_download_probe_uses_the_configured_http_proxy(server):
     found = collect(urls=["http://mirror.invalid/x"], proxies={"http_proxy": server.address})
 
     assert found == {"failed": [], "failed_registries": [], "proxies": [server.address]}
     assert server.asked == [("HEAD", "http://mirror.invalid/x", None)]
 
 
-def test_no_proxy_bypasses_the_proxy(server, closed):
+def test_address_listed_in_no_proxy_bypasses_the_proxy(server, closed):
     proxies = {"http_proxy": f"http://{closed}", "no_proxy": "example.org,127.0.0.1"}
 
     assert collect(urls=[f"{server.address}/x"], proxies=proxies)["failed"] == []
@@ -185,7 +185,7 @@ def test_proxy_in_the_hosts_environment_is_ignored(server, closed, monkeypatch):
     assert collect(urls=[f"{server.address}/x"])["failed"] == []
 
 
-def test_proxy_password_is_not_returned(closed):
+def test_proxy_password_is_removed_from_the_probe_result(closed):
     proxies = {
         "http_proxy": f"http://me:s3cret@{closed}",
         "HTTPS_PROXY": "http://me:s3cret@host:bad",
@@ -201,7 +201,9 @@ def test_proxy_password_is_not_returned(closed):
     assert found["proxies"] == [f"http://{closed}", "http://host:bad"]
 
 
-def test_all_requests_share_an_overall_deadline(server, monkeypatch):
+def test_url_that_is_still_pending_at_the_overall_deadline_is_reported_as_failed(
+    server, monkeypatch
+):
     monkeypatch.setattr(downloads, "_SECONDS_ALL", 2.0)
     monkeypatch.setattr(downloads, "_SECONDS_EXTRA", 0.0)
     monkeypatch.setattr(downloads, "_SECONDS_EACH", 60.0)
@@ -227,14 +229,16 @@ def test_unresponsive_server_times_out(monkeypatch):
         assert collect(urls=[url])["failed"] == [{"url": url, "status": None, "error": "timed out"}]
 
 
-def test_connected_server_gets_as_much_time_as_the_real_client_allows(server, monkeypatch):
+def test_slow_response_may_exceed_the_connect_timeout_as_with_get_url(server, monkeypatch):
     answer = _Handler._answer
     monkeypatch.setattr(_Handler, "_answer", lambda self: time.sleep(1) or answer(self))
     monkeypatch.setattr(downloads, "_SECONDS_EACH", 0.3)
     assert collect(urls=[f"{server.address}/x"])["failed"] == []
 
 
-def test_unresponsive_address_does_not_hide_a_working_one(server, monkeypatch):
+def test_url_is_reachable_if_its_ipv6_addresses_hang_but_its_ipv4_address_responds(
+    server, monkeypatch
+):
     """Simulate an IPv6 route that drops packets."""
     connect, done = socket.create_connection, threading.Event()
 

@@ -33,7 +33,7 @@ def measured(*seconds, enough=0.01):
     return etcd_disk.summary(etcd_disk.measure(disk.write, enough, disk.clock)), disk
 
 
-def test_a_good_disk_is_measured_in_one_round():
+def test_fsync_measurement_stops_after_one_round_on_a_fast_disk():
     found, disk = measured(0.001)
 
     assert found == {"p50_ms": 1.0, "p99_ms": 1.0, "rounds": 1, "writes": 100}
@@ -41,23 +41,23 @@ def test_a_good_disk_is_measured_in_one_round():
     assert len(disk.blocks) == 120
 
 
-def test_the_warm_up_does_not_count():
+def test_warm_up_writes_are_excluded_from_the_fsync_latency():
     assert measured(*[0.01] * 20, 0.001)[0]["p99_ms"] == 1.0
 
 
-def test_one_outlier_in_a_round_does_not_count():
+def test_single_slow_write_does_not_raise_the_p99_fsync_latency():
     found, _disk = measured(*[0.001] * 60, 0.2, 0.001)
 
     assert (found["p99_ms"], found["rounds"]) == (1.0, 1)
 
 
-def test_a_slow_moment_does_not_count():
+def test_short_burst_of_slow_writes_does_not_raise_the_reported_fsync_latency():
     for slow in (5, 50):
         found, _disk = measured(*[0.001] * 20, *[0.05] * slow, 0.001)
         assert (found["p50_ms"], found["p99_ms"]) == (1.0, 1.0)
 
 
-def test_a_slow_disk_is_slow_in_every_round():
+def test_constantly_slow_disk_is_measured_repeatedly_and_reported_as_slow():
     found, disk = measured(0.02)
 
     assert found["p99_ms"] == found["p50_ms"] == 20.0
@@ -65,7 +65,7 @@ def test_a_slow_disk_is_slow_in_every_round():
     assert disk.now < 3.3
 
 
-def test_threshold_for_stopping_early_is_configurable():
+def test_measurement_stops_after_one_round_if_latency_is_below_the_configured_threshold():
     assert measured(0.02, enough=0.03)[0]["rounds"] == 1
 
 
@@ -77,13 +77,13 @@ def test_a_very_slow_disk_is_measured_with_few_writes():
     assert disk.now < 3.9
 
 
-def test_disk_slower_than_the_whole_time_limit_gives_no_rounds():
+def test_no_latency_is_measured_if_one_write_exceeds_the_total_time_limit():
     disk = Disk(5.0)
 
     assert etcd_disk.measure(disk.write, 0.01, disk.clock) == []
 
 
-def test_real_measurement_leaves_no_file(tmp_path):
+def test_fsync_measurement_on_a_real_disk_leaves_no_file_behind(tmp_path):
     wants = {
         "etcd_member": True,
         "directories": {"etcd": str(tmp_path / "lib/etcd")},
@@ -97,7 +97,7 @@ def test_real_measurement_leaves_no_file(tmp_path):
     assert list(tmp_path.iterdir()) == []
 
 
-def test_file_system_without_o_tmpfile_is_supported(tmp_path, monkeypatch):
+def test_fsync_measurement_uses_an_unlinked_file_if_o_tmpfile_is_unsupported(tmp_path, monkeypatch):
     monkeypatch.setattr("os.O_TMPFILE", os.O_DIRECTORY)
     seen = []
 

@@ -63,7 +63,7 @@ SOURCE = match({"payload": {"protocol": "ip", "field": "saddr"}}, "10.0.0.9")
 IIF = {"meta": {"key": "iifname"}}
 
 
-def test_default_ufw_closes_the_cluster_ports():
+def test_cluster_ports_are_reported_as_closed_with_the_default_ufw_rules():
     text = (RECORDED / "ufw.txt").read_text(encoding="utf-8")
 
     assert closed(iptables=text) == ("ufw", [("tcp", 6443), ("udp", 4789)])
@@ -97,7 +97,7 @@ def test_default_ufw_closes_the_cluster_ports():
         "-p tcp -m tcp --dport 6443 -j NFQUEUE --queue-num 0",
     ],
 )
-def test_port_that_ufw_may_allow_is_not_closed(rule):
+def test_port_is_not_reported_as_closed_if_a_ufw_rule_might_allow_it(rule):
     text = (RECORDED / "ufw.txt").read_text(encoding="utf-8")
     text = text.replace("COMMIT", f"-A ufw-user-input {rule}\nCOMMIT")
 
@@ -119,14 +119,14 @@ def test_port_that_ufw_may_allow_is_not_closed(rule):
         'unmatched " quote -p udp -j ACCEPT',
     ],
 )
-def test_port_that_ufw_does_not_allow_is_closed(rule):
+def test_port_is_reported_as_closed_if_no_ufw_rule_allows_it(rule):
     text = (RECORDED / "ufw.txt").read_text(encoding="utf-8")
     text = text.replace("COMMIT", f"-A ufw-user-input {rule}\nCOMMIT")
 
     assert closed(iptables=text, ports=API) == ("ufw", [("tcp", 6443)])
 
 
-def test_custom_iptables_reject_rule_closes_ports():
+def test_ports_are_reported_as_closed_behind_an_iptables_reject_rule():
     rules = "-A INPUT -p tcp -m tcp --dport 22 -j ACCEPT\n-A INPUT -j REJECT --reject-with icmp-port-unreachable\n"
     text = f"*filter\n:INPUT ACCEPT [0:0]\n:OUTPUT DROP [0:0]\n{rules}COMMIT\n*nat\n:INPUT ACCEPT [0:0]\nCOMMIT\n"
 
@@ -151,7 +151,7 @@ def test_chains_of_kubernetes_and_calico_are_ignored():
     assert closed(iptables=text) == (None, [])
 
 
-def test_chain_that_jumps_to_itself_terminates():
+def test_evaluation_terminates_if_an_iptables_chain_jumps_to_itself():
     text = "*filter\n:INPUT DROP [0:0]\n:a - [0:0]\n-A INPUT -j a\n-A a -j a\nCOMMIT\n"
 
     assert closed(iptables=text) == (None, [])
@@ -178,7 +178,7 @@ def of_iptables_nft(*more):
     return json.dumps({"nftables": [{"chain": chain}, {"rule": rule}, *more]})
 
 
-def test_rules_shown_by_both_tools_are_attributed_to_iptables():
+def test_rule_listed_by_both_iptables_save_and_nft_is_reported_once_as_iptables():
     found = firewall.closed({"iptables": IPTABLES, "nftables": of_iptables_nft()}, PORTS, ["eth0"])
 
     assert places(found["closed"]) == [("iptables", "ip", "filter", "INPUT")]
@@ -192,7 +192,7 @@ def test_rules_shown_only_by_nft_are_attributed_to_nftables():
     assert places(found["closed"]) == [("nftables", "ip", "filter", "INPUT")]
 
 
-def test_every_chain_that_drops_is_named():
+def test_every_chain_that_drops_a_port_is_reported():
     own = {"family": "inet", "table": "own", "name": "in"}
     more = {"chain": {**own, "type": "filter", "hook": "input", "policy": "drop"}}
     nft = of_iptables_nft(more)
@@ -205,7 +205,7 @@ def test_every_chain_that_drops_is_named():
     ]
 
 
-def test_drop_for_some_sources_is_reported_as_possibly_closed():
+def test_port_dropped_only_for_some_sources_is_reported_as_possibly_closed():
     found = firewall.closed(
         {"iptables": "", "nftables": ruleset([SOURCE, dport(6443), DROP], policy="accept")},
         PORTS,
@@ -217,7 +217,7 @@ def test_drop_for_some_sources_is_reported_as_possibly_closed():
     assert found["perhaps"][0]["port"] == 6443
 
 
-def test_drop_on_one_of_two_interfaces_is_reported_as_possibly_closed():
+def test_port_dropped_on_one_of_two_interfaces_is_reported_as_possibly_closed():
     nft = ruleset([match(IIF, "eth1"), DROP], policy="accept")
 
     found = firewall.closed({"iptables": "", "nftables": nft}, API, ["eth0", "eth1"])
@@ -226,7 +226,7 @@ def test_drop_on_one_of_two_interfaces_is_reported_as_possibly_closed():
     assert places(found["perhaps"]) == [("nftables", "inet", "filter", "input")]
 
 
-def test_leftover_ufw_chains_are_not_blamed_for_another_table():
+def test_port_dropped_by_nftables_is_not_attributed_to_leftover_ufw_chains():
     text = (RECORDED / "ufw.txt").read_text(encoding="utf-8")
     text = text.replace(":INPUT DROP", ":INPUT ACCEPT")
 
@@ -235,7 +235,7 @@ def test_leftover_ufw_chains_are_not_blamed_for_another_table():
     assert places(found["closed"]) == [("nftables", "inet", "filter", "input")]
 
 
-def test_default_firewalld_closes_the_cluster_ports():
+def test_cluster_ports_are_reported_as_closed_with_the_default_firewalld_rules():
     text = (RECORDED / "firewalld.json").read_text(encoding="utf-8")
 
     assert closed(nft=text) == ("firewalld", [("tcp", 6443), ("udp", 4789)])
@@ -243,7 +243,7 @@ def test_default_firewalld_closes_the_cluster_ports():
     assert found["closed"][0]["by"] == "chain filter_IN_public of nftables' table inet firewalld"
 
 
-def test_trusted_firewalld_interface_opens_the_ports():
+def test_ports_are_not_reported_as_closed_on_an_interface_that_firewalld_trusts():
     content = json.loads((RECORDED / "firewalld.json").read_text(encoding="utf-8"))
     zones = [
         item
@@ -295,7 +295,7 @@ def test_trusted_firewalld_interface_opens_the_ports():
         [{"jump": {"target": "nowhere"}}],
     ],
 )  # fmt: skip
-def test_port_that_nftables_may_allow_is_not_closed(rule):
+def test_port_is_not_reported_as_closed_if_an_nftables_rule_might_allow_it(rule):
     sets = (
         {"set": {"family": "inet", "table": "filter", "name": "open", "elem": [80, 6443]}},
         {
@@ -339,13 +339,13 @@ def test_port_that_nftables_may_allow_is_not_closed(rule):
         [{"return": None}],
     ],
 )  # fmt: skip
-def test_port_that_nftables_certainly_drops_is_closed(rule):
+def test_port_is_reported_as_closed_if_no_nftables_rule_can_allow_it(rule):
     sets = ({"set": {"family": "inet", "table": "filter", "name": "open", "elem": [80]}},)
 
     assert closed(nft=ruleset(rule, more=sets), ports=API) == ("nftables", [("tcp", 6443)])
 
 
-def test_drop_restricted_to_a_source_does_not_close_a_port():
+def test_drop_rule_for_one_source_address_does_not_make_a_port_closed():
     assert closed(nft=ruleset([SOURCE, DROP], policy="accept")) == (None, [])
     assert closed(nft=ruleset([SOURCE, DROP], [DROP], policy="accept"), ports=API)[1] == [
         ("tcp", 6443)
@@ -366,7 +366,7 @@ def test_chains_other_than_input_filters_are_ignored(chain):
     assert closed(nft=ruleset([DROP], **chain)) == (None, [])
 
 
-def test_one_chain_that_drops_is_enough():
+def test_port_is_closed_if_one_input_chain_drops_it_although_another_accepts_it():
     other = {"family": "ip", "table": "late", "name": "last", "type": "filter", "hook": "input"}
     more = (
         {"chain": {**other, "prio": 100, "policy": "accept"}},
@@ -377,7 +377,7 @@ def test_one_chain_that_drops_is_enough():
     assert closed(nft=text) == ("nftables", [("tcp", 6443)])
 
 
-def test_goto_does_not_return_but_jump_does():
+def test_nftables_evaluation_resumes_the_calling_chain_after_jump_but_not_after_goto():
     more = (
         {"chain": {"family": "inet", "table": "filter", "name": "own"}},
         {
@@ -397,7 +397,7 @@ def test_goto_does_not_return_but_jump_does():
 
 
 @pytest.mark.parametrize("text", ["", "[]", '{"nftables": 7}', "{", '{"other": []}'])
-def test_invalid_ruleset_is_not_parsed(text):
+def test_parsing_invalid_nft_json_returns_none(text):
     assert nftables.parse(text) is None
 
 
@@ -422,7 +422,7 @@ def root(monkeypatch, tmp_path):
     return tmp_path
 
 
-def test_no_command_runs_if_the_kernel_has_no_rules(root):
+def test_nft_and_iptables_save_are_not_run_if_no_netfilter_module_is_loaded(root):
     (root / "proc/modules").write_text("nf_tables_more 1 0\nx_tables 2 0\n", encoding="utf-8")
 
     assert firewall.collect({"ports": PORTS}, root) == {
@@ -436,7 +436,7 @@ def test_no_command_runs_if_the_kernel_has_no_rules(root):
 @pytest.mark.parametrize(
     ("modules", "names"), [("x 1\nnf_tables 7 0\n", ""), ("", ""), ("x 1\n", "filter\n")]
 )
-def test_rules_are_listed_if_the_kernel_may_have_any(root, monkeypatch, modules, names):
+def test_firewall_rules_are_listed_if_netfilter_may_be_in_use(root, monkeypatch, modules, names):
     run = []
     monkeypatch.setattr("os.access", lambda *_asked: True)
     monkeypatch.setattr(firewall, "output", lambda argv, *_bounds: run.append(argv[0]))
@@ -447,7 +447,7 @@ def test_rules_are_listed_if_the_kernel_may_have_any(root, monkeypatch, modules,
     assert run == (["iptables-save"] if names else ["iptables-save", "nft"])
 
 
-def test_reading_rules_requires_root(monkeypatch, tmp_path):
+def test_closed_ports_are_unknown_if_the_probe_does_not_run_as_root(monkeypatch, tmp_path):
     monkeypatch.setattr("os.geteuid", lambda: 1000)
 
     assert firewall.collect({"ports": PORTS}, tmp_path) == {
@@ -458,7 +458,7 @@ def test_reading_rules_requires_root(monkeypatch, tmp_path):
     }
 
 
-def test_uplink_of_an_ipv6_only_host_is_found(root, monkeypatch):
+def test_ip6tables_rules_are_evaluated_for_the_interface_of_an_ipv6_only_host(root, monkeypatch):
     rules = "*filter\n:INPUT DROP [0:0]\n-A INPUT -i eth1 -p tcp -j ACCEPT\nCOMMIT\n"
     monkeypatch.setattr(
         firewall, "_printed", lambda argv: rules if argv == ["ip6tables-save"] else ""

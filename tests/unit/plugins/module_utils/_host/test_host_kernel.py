@@ -58,7 +58,7 @@ def test_kernel_without_module_support_is_detected(tmp_path):
     assert (found["loads"], found["tree"]) == (False, False)
 
 
-def test_no_requested_modules_give_an_empty_result(tmp_path):
+def test_module_list_is_empty_if_no_kernel_modules_are_requested(tmp_path):
     assert kernel.collect({}, tmp_path)["modules"] == {}
 
 

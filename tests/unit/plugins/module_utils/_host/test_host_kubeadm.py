@@ -44,7 +44,7 @@ def test_fresh_host_has_no_kubeadm_state(tmp_path):
     assert kubeadm.state({}, tmp_path) == FRESH
 
 
-def test_running_node_is_recognized_from_its_files(tmp_path):
+def test_joined_node_is_detected_from_its_files_without_running_kubectl(tmp_path):
     kubectl(tmp_path, "touch $0.called")
     make(tmp_path, CONFIG, "/etc/kubernetes/kubelet.conf", "/etc/kubernetes/ssl/ca.crt")
     make(tmp_path, *(f"/etc/cni/net.d/{number}.conflist" for number in range(9)))
@@ -72,7 +72,9 @@ def test_running_node_is_recognized_from_its_files(tmp_path):
         ("echo 'Error from server (Forbidden): no' >&2; exit 1", None),
     ],
 )
-def test_run_interrupted_before_the_network_plugin_is_detected(tmp_path, script, initialized):
+def test_deployment_interrupted_before_the_cni_plugin_was_installed_is_detected(
+    tmp_path, script, initialized
+):
     kubectl(tmp_path, script)
     make(tmp_path, CONFIG, "/etc/kubernetes/kubelet.conf")
 
@@ -93,7 +95,7 @@ def test_kubectl_requests_cluster_info_without_a_proxy(tmp_path, monkeypatch):
     )
 
 
-def test_etcd_and_kubelet_versions_are_read_only_if_they_are_in_use(tmp_path):
+def test_etcd_and_kubelet_versions_are_reported_only_once_they_are_configured(tmp_path):
     for name, said in (
         ("etcd", "etcd Version: 3.6.10\nGo Version: go1.26.1"),
         ("kubelet", "Kubernetes v1.35.4"),
@@ -113,7 +115,9 @@ def test_etcd_and_kubelet_versions_are_read_only_if_they_are_in_use(tmp_path):
 
 
 @pytest.mark.parametrize(("tag", "version"), [("v3.6.10", "3.6.10"), ("latest", None)])
-def test_etcd_container_wrapper_is_read_and_not_run(tmp_path, tag, version):
+def test_containerized_etcd_version_is_parsed_from_its_wrapper_script_without_running_it(
+    tmp_path, tag, version
+):
     """The wrapper follows roles/etcd/templates/etcd.j2 of Kubespray v2.31.0."""
     make(tmp_path, "/usr/bin/docker", text='#!/bin/sh\ntouch "$0.called"\n', mode=0o755)
     lines = (
@@ -127,7 +131,7 @@ def test_etcd_container_wrapper_is_read_and_not_run(tmp_path, tag, version):
     assert not (tmp_path / "usr/bin/docker.called").exists()
 
 
-def test_init_state_is_unknown_without_a_kubeconfig(tmp_path):
+def test_kubeadm_init_completion_is_unknown_without_admin_conf(tmp_path):
     make(tmp_path, CONFIG)
 
     found = kubeadm.state({}, tmp_path)
@@ -135,7 +139,7 @@ def test_init_state_is_unknown_without_a_kubeconfig(tmp_path):
     assert (found["without_network"], found["initialized"]) == (True, None)
 
 
-def test_custom_kubespray_directories_are_used(tmp_path):
+def test_kubeadm_state_is_read_from_custom_config_cert_and_bin_directories(tmp_path):
     wants = {"kube_config_dir": "/srv/k", "kube_cert_dir": "/srv/c", "bin_dir": "/opt/bin"}
     make(tmp_path, "/srv/k/bootstrap-kubelet.conf", "/srv/c/ca.crt", "/srv/k/admin.conf", CONFIG)
     make(tmp_path, "/opt/bin/kubectl", text="#!/bin/sh\n", mode=0o755)
@@ -158,7 +162,7 @@ def test_custom_kubespray_directories_are_used(tmp_path):
         ("kubelet", "/etc/kubernetes/bootstrap-kubelet.conf", {"joining": True, "joined": True}),
     ],
 )
-def test_running_kubeadm_or_joining_kubelet_is_waited_for(
+def test_probe_waits_for_a_running_kubeadm_or_a_joining_kubelet_to_finish(
     tmp_path, monkeypatch, program, before, after
 ):
     make(tmp_path, "/proc/7/comm", text=f"{program}\n")
@@ -173,7 +177,7 @@ def test_running_kubeadm_or_joining_kubelet_is_waited_for(
     assert kubeadm.state({}, tmp_path) == {**FRESH, **after}
 
 
-def test_wait_for_a_joining_kubelet_is_bounded(tmp_path, monkeypatch):
+def test_wait_for_a_joining_kubelet_ends_after_a_timeout(tmp_path, monkeypatch):
     make(tmp_path, "/proc/7/comm", text="kubelet\n")
     make(tmp_path, "/etc/kubernetes/bootstrap-kubelet.conf")
     clock = iter(range(100))
@@ -184,7 +188,7 @@ def test_wait_for_a_joining_kubelet_is_bounded(tmp_path, monkeypatch):
     assert next(clock) == 16
 
 
-def test_joined_kubelet_is_not_waited_for(tmp_path, monkeypatch):
+def test_probe_does_not_wait_for_a_kubelet_that_has_already_joined(tmp_path, monkeypatch):
     make(tmp_path, "/proc/7/comm", text="kubelet\n")
     make(tmp_path, "/etc/kubernetes/bootstrap-kubelet.conf", "/etc/kubernetes/kubelet.conf")
     monkeypatch.delattr(time, "sleep")
@@ -192,7 +196,7 @@ def test_joined_kubelet_is_not_waited_for(tmp_path, monkeypatch):
     assert kubeadm.state({}, tmp_path) == {**FRESH, "joining": True, "joined": True}
 
 
-def test_inputs_of_kubeadms_preflight_are_collected(tmp_path):
+def test_ip_forwarding_and_missing_binaries_are_collected_for_kubeadm_preflight(tmp_path):
     make(tmp_path, "/proc/sys/net/ipv4/ip_forward", text="1\n")
     make(tmp_path, "/usr/sbin/losetup", "/bin/mount", mode=0o755)
     make(tmp_path, "/usr/bin/cp")
@@ -216,7 +220,7 @@ def test_read_only_proc_sys_is_detected(tmp_path, monkeypatch):
     assert kubeadm.collect({}, tmp_path)["forwarding"]["ipv4"] == {"value": "0", "read_only": True}
 
 
-def test_controllers_are_read_for_cgroup_v1_and_v2(tmp_path):
+def test_enabled_cgroup_controllers_are_read_for_cgroup_v1_and_v2(tmp_path):
     heading = "#subsys_name\thierarchy\tnum_cgroups\tenabled\n"
     unmounted = "cpuset\t0\t1\t1\n"
     make(

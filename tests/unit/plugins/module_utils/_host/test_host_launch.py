@@ -28,7 +28,7 @@ def fake_sudo(tmp_path, monkeypatch):
     return make
 
 
-def test_collectors_run_in_a_real_process():
+def test_collectors_run_in_a_subprocess_and_return_host_facts():
     answer = launch.launch({"login": "root"}, {"status": "requires_tty"}, None, PROGRAM)
 
     assert answer["root"] is (os.geteuid() == 0)
@@ -45,7 +45,7 @@ def test_collectors_run_through_passwordless_sudo(fake_sudo, tmp_path):
     assert (tmp_path / "args").read_text(encoding="utf-8").startswith("-k -n /")
 
 
-def test_password_is_sent_on_stdin_before_the_request_and_never_as_an_argument(fake_sudo, tmp_path):
+def test_sudo_password_is_sent_on_stdin_and_never_as_an_argument(fake_sudo, tmp_path):
     fake_sudo(
         f'echo "$@" > {tmp_path}/args; read -r password; echo "$password" > {tmp_path}/in\n'
         'shift 4; exec "$@"'
@@ -62,7 +62,9 @@ def test_password_is_sent_on_stdin_before_the_request_and_never_as_an_argument(f
     assert "secret" not in args and "u:pw" not in args
 
 
-def test_configured_become_command_is_used_even_with_an_unknown_prompt(fake_sudo, tmp_path):
+def test_configured_become_command_is_used_even_if_ansible_would_not_recognize_its_prompt(
+    fake_sudo, tmp_path
+):
     fake_sudo(f'echo "$@" > {tmp_path}/args; read -r password; shift 5; exec "$@"')
     (tmp_path / "sudo").rename(tmp_path / "sudo.ws")
     sudo = {**PASSWORD_OK, "status": "prompt_unknown"}

@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host import mirror
 
 
 class _Server(http.server.ThreadingHTTPServer):
-    """An HTTP server. `place` maps each path to its content."""
+    """An HTTP server. `place` maps each URL path to its content."""
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), _Handler)
@@ -113,12 +113,12 @@ def look(server, architectures=("amd64",)):
     ]
 
 
-def test_complete_mirror_passes(server):
+def test_mirror_with_all_files_and_images_has_no_errors(server):
     assert look(server, ["amd64", "arm64"]) == []
 
 
 @pytest.mark.parametrize("path", WHOLE)
-def test_every_missing_item_is_found(server, path):
+def test_any_file_manifest_or_layer_missing_from_the_mirror_is_reported(server, path):
     del server.place[path]
     name = path.replace("/v2", "", 1).partition("/manifests/")[0].partition("/blobs/")[0]
     (found,) = look(server, ["amd64", "arm64"])

@@ -51,7 +51,7 @@ def patient(monkeypatch):
 
 
 @pytest.mark.usefixtures("patient")
-def test_response_time_is_measured(server):
+def test_name_server_response_time_is_reported_in_milliseconds(server):
     def slowly(question):
         time.sleep(0.1)
         return [reply(question)]
@@ -76,14 +76,14 @@ def test_probe_queries_the_root_ns_records_and_then_localhost(server):
 
 
 @pytest.mark.usefixtures("patient")
-def test_refused_response_counts_as_responding(server):
+def test_name_server_that_returns_refused_is_reported_as_responding(server):
     (found,) = names.ask(["127.0.0.1"], server(lambda question: [reply(question, code=5)]))
 
     assert found["error"] is None
 
 
 @pytest.mark.usefixtures("patient")
-def test_a_lost_packet_is_sent_again(server):
+def test_unanswered_dns_query_is_resent_and_timed_from_the_retry(server):
     seen = []
 
     def second(question):
@@ -140,7 +140,9 @@ def test_resolv_conf_options_are_parsed_as_glibc_does(options, expected):
     assert names.Resolver.of(f"nameserver 127.0.0.1\n{options}\n") == expected
 
 
-def test_response_within_glibcs_timeout_is_slow_but_not_missing(server, monkeypatch, tmp_path):
+def test_late_dns_response_is_accepted_within_the_timeout_and_attempts_of_resolv_conf(
+    server, monkeypatch, tmp_path
+):
     asked = []
 
     def late(question):
@@ -154,7 +156,9 @@ def test_response_within_glibcs_timeout_is_slow_but_not_missing(server, monkeypa
 
 
 @pytest.mark.parametrize("attempts", [0, 1])
-def test_a_server_that_glibc_never_asks_is_still_tested(server, monkeypatch, tmp_path, attempts):
+def test_name_server_is_probed_even_if_resolv_conf_sets_attempts_to_zero(
+    server, monkeypatch, tmp_path, attempts
+):
     port = server(lambda question: [reply(question)])
     monkeypatch.setattr(names, "ask", partial(names.ask, port=port))
     configured = f"nameserver 127.0.0.1\noptions timeout:20 attempts:{attempts}\n"
@@ -164,7 +168,7 @@ def test_a_server_that_glibc_never_asks_is_still_tested(server, monkeypatch, tmp
     assert ("no_attempts" in found) == (attempts == 0)
 
 
-def test_there_is_no_second_attempt_if_another_server_answers(server):
+def test_unresponsive_name_server_gets_only_one_timeout_period_if_another_responds(server):
     port = server(lambda question: [reply(question)])
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as silent:
         silent.bind(("127.0.0.2", port))
@@ -172,7 +176,7 @@ def test_there_is_no_second_attempt_if_another_server_answers(server):
     assert [each["error"] for each in found] == ["no answer after 3 s", None]
 
 
-def test_the_wait_has_a_limit(server, monkeypatch):
+def test_wait_for_a_name_server_is_capped_regardless_of_resolv_conf_timeouts(server, monkeypatch):
     monkeypatch.setattr(names, "_MAX_SECONDS", 0.2)
     (found,) = names.ask(["127.0.0.1"], server(lambda _question: []), names.Resolver(30, 5))
     assert found["error"] == "no answer after 0.2 s"
@@ -236,7 +240,9 @@ def test_systemd_resolved_file_is_ignored_if_the_stub_is_not_used(tmp_path, aske
     assert asked == ["10.0.0.9"]
 
 
-def test_missing_resolv_conf_means_no_servers_and_unreadable_means_unknown(tmp_path, asked):
+def test_name_server_list_is_empty_if_resolv_conf_is_missing_and_unknown_if_unreadable(
+    tmp_path, asked
+):
     (tmp_path / "etc").mkdir()
     assert names.collect({}, tmp_path) == {"servers": []}
 

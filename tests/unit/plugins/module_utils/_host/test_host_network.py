@@ -23,7 +23,7 @@ ROUTES = """[{"dst":"default","gateway":"10.102.1.1","dev":"eth0","flags":[]},{"
 ETH0 = {"name": "eth0", "mac": "a6:15:ed:5f:eb:d1", "mtu": 1500, "addresses": ["10.102.1.11/24"]}
 
 
-def test_ip_output_is_parsed():
+def test_interfaces_and_routes_are_parsed_from_the_json_output_of_ip():
     assert parse(ADDRESSES, [ROUTES, "[]"]) == {
         "interfaces": [ETH0],
         "routes": [{"to": "10.102.1.0/24", "via": None, "dev": "eth0"}],
@@ -32,20 +32,20 @@ def test_ip_output_is_parsed():
     }
 
 
-def test_empty_routing_table_is_empty_and_not_unknown():
+def test_empty_ip_route_output_is_reported_as_no_routes_rather_than_unknown():
     found = parse(ADDRESSES, ["", None])
 
     assert (found["routes"], found["default"]) == ([], None)
 
 
-def test_missing_or_invalid_output_gives_unknown_values():
+def test_interfaces_and_routes_are_unknown_if_ip_output_is_missing_or_invalid():
     nothing = {"interfaces": None, "routes": None, "default": None, "complete": True}
 
     assert parse(None, [None, None]) == nothing
     assert parse("not JSON", ["{}", "["]) == nothing
 
 
-def test_malformed_entries_are_skipped():
+def test_malformed_interface_and_route_entries_are_skipped():
     found = parse(
         '[1, {"ifname": "x", "addr_info": 7}, {"addr_info": [{"local": "so"}, 3]}]', ["[2]"]
     )
@@ -81,7 +81,7 @@ def test_multipath_route_uses_its_first_hop_and_blackholes_are_skipped():
     assert found["routes"] == []
 
 
-def test_pod_and_service_interfaces_are_left_out():
+def test_calico_pod_interfaces_and_kube_ipvs0_are_omitted_from_the_interface_list():
     addresses = [
         {"ifname": "cali1234abcd567", "addr_info": [{"local": "10.233.1.1", "prefixlen": 32}]},
         {"ifname": "kube-ipvs0", "addr_info": [{"local": "10.233.0.1", "prefixlen": 32}] * 900},
@@ -100,7 +100,7 @@ def test_pod_and_service_interfaces_are_left_out():
     ]
 
 
-def test_long_lists_are_truncated_and_marked_incomplete():
+def test_long_address_and_route_lists_are_truncated_and_marked_incomplete():
     many = [{"local": f"10.0.0.{number}", "prefixlen": 24} for number in range(1, 30)]
     found = parse(json.dumps([{"ifname": "eth0", "addr_info": many}]), ["[]"])
 

@@ -20,16 +20,16 @@ def test_missing_or_failed_command_returns_none():
     assert output(["sh", "-c", "echo half; exit 3"], 5.0) is None
 
 
-def test_output_over_the_limit_returns_none_instead_of_a_part():
+def test_command_output_over_the_size_limit_returns_none_instead_of_being_truncated():
     assert output(["sh", "-c", "echo 1234"], 5.0, limit=5) == "1234\n"
     assert output(["sh", "-c", "echo 12345"], 5.0, limit=5) is None
 
 
-def test_endless_output_is_stopped():
+def test_command_with_endless_output_is_stopped_at_the_size_limit():
     assert output(["yes"], 5.0, limit=1000) is None
 
 
-def test_hanging_command_is_killed_in_time(tmp_path):
+def test_hanging_command_is_killed_after_its_timeout(tmp_path):
     started = time.monotonic()
 
     with pytest.raises(CommandTimeoutError):

@@ -60,7 +60,7 @@ def process(root, pid, name, command, started):
     (folder / "stat").write_text(f"{pid} ({name}) S {'0 ' * 18}{ticks} 0\n", encoding="utf-8")
 
 
-def test_broken_packages_are_listed(host):
+def test_half_installed_or_unconfigured_dpkg_packages_are_listed_as_broken(host):
     assert packages.collect({}, host) == {
         "dpkg": True,
         "users": [],
@@ -122,7 +122,7 @@ def test_unattended_upgrade_is_reported_before_it_takes_the_lock(host):
     ]
 
 
-def test_lock_holders_are_unknown_without_permission(host, monkeypatch):
+def test_dpkg_lock_holders_are_unknown_if_the_lock_file_is_unreadable(host, monkeypatch):
     def refuse(_path):
         raise PermissionError(13, "Permission denied")
 
@@ -130,7 +130,7 @@ def test_lock_holders_are_unknown_without_permission(host, monkeypatch):
     assert packages.collect({}, host)["users"] is None
 
 
-def test_lock_with_an_invisible_holder_is_still_reported(host, monkeypatch):
+def test_held_dpkg_lock_is_reported_even_if_the_holders_pid_is_unknown(host, monkeypatch):
     monkeypatch.setattr(packages, "holder", lambda _path: 0)
     assert packages.collect({}, host)["users"] == [
         {"pid": None, "process": None, "seconds": None, "what": "/var/lib/dpkg/lock-frontend"}

@@ -78,7 +78,7 @@ def test_used_ports_are_reported_with_their_process(host):
     }
 
 
-def test_established_connection_does_not_count_as_a_used_port(host):
+def test_port_with_only_an_established_connection_is_not_reported_as_in_use(host):
     root = host(
         tcp=line("0100007F:192B", 11, "01", "0100007F:C000"), udp=line("00000000:12B5", 9, "01")
     )
@@ -86,25 +86,27 @@ def test_established_connection_does_not_count_as_a_used_port(host):
     assert ports.collect(WANTED, root) == {"taken": []}
 
 
-def test_malformed_lines_are_skipped(host):
+def test_malformed_lines_in_proc_net_tcp_are_skipped(host):
     root = host(tcp="\n   0: what\n" + line("XY:192B", 1) + line("00000000:192B", 2))
 
     assert ports.collect(WANTED, root) == {"taken": [entry(6443, "tcp", "0.0.0.0")]}
 
 
-def test_missing_tables_are_unknown_and_no_requested_ports_are_empty(host, tmp_path):
+def test_used_ports_are_unknown_without_proc_net_and_empty_if_no_ports_are_requested(
+    host, tmp_path
+):
     assert ports.collect(WANTED, tmp_path) == {"taken": None}
     assert ports.collect({}, host(tcp=line("00000000:192B", 2))) == {"taken": []}
 
 
-def test_invalid_table_gives_an_unknown_result(host):
+def test_used_ports_are_unknown_if_proc_net_tcp_is_corrupt(host):
     root = host()
     (root / "proc/net/tcp").write_text("\0" * 100, encoding="utf-8")
 
     assert ports.collect(WANTED, root) == {"taken": None}
 
 
-def test_real_listening_socket_is_found():
+def test_real_listening_socket_is_reported_with_its_pid_and_address():
     with socket.socket() as listening:
         listening.bind(("127.0.0.1", 0))
         listening.listen()

@@ -40,7 +40,7 @@ def test_systemd_unit_is_read_from_the_cgroup(tmp_path, cgroup, unit):
     assert processes.process(7, tmp_path) == processes.Process(7, "some (name)", unit)
 
 
-def test_exited_process_gives_none(tmp_path):
+def test_name_and_age_lookups_return_none_for_an_exited_process(tmp_path):
     assert processes.process(7, tmp_path) is None
     assert processes.seconds(7, tmp_path) is None
 
@@ -57,7 +57,7 @@ def test_command_lines_are_found_by_process_name(tmp_path):
     assert list(processes.commands("sh", tmp_path / "nowhere")) == []
 
 
-def test_process_age_is_measured():
+def test_process_age_is_the_number_of_seconds_since_it_started():
     before = time.monotonic()
     with subprocess.Popen(["sleep", "60"]) as started:
         try:
@@ -70,7 +70,7 @@ def test_process_age_is_measured():
             started.kill()
 
 
-def test_stat_parsing_handles_parentheses_and_short_lines(tmp_path):
+def test_proc_stat_parser_accepts_parentheses_in_names_and_rejects_short_lines(tmp_path):
     write(tmp_path / "uptime", "1000.50 3000.00\n")
     ticks = os.sysconf("SC_CLK_TCK")
     write(tmp_path / "7/stat", f"7 (a) b (c) S {' '.join(['0'] * 18)} {900 * ticks} 0\n")

@@ -31,7 +31,7 @@ def put(root, path, name):
     (root / path).write_text(text(name), encoding="utf-8")
 
 
-def test_modules_of_debians_cloud_kernel_are_classified(tmp_path):
+def test_modules_of_debians_cloud_kernel_are_reported_as_loadable_builtin_or_missing(tmp_path):
     for name in ("builtin", "dep"):
         put(tmp_path, f"lib/modules/6.1.0/modules.{name}", f"modules.{name}.txt")
     loadable = ["br_netfilter", "nf_conntrack", "ip_vs", "ip_vs_rr", "dummy", "vxlan", "overlay"]
@@ -48,7 +48,7 @@ def test_modules_of_debians_cloud_kernel_are_classified(tmp_path):
     }
 
 
-def test_hybrid_cgroups_count_as_version_1(tmp_path):
+def test_hybrid_cgroup_hierarchy_is_reported_as_cgroup_v1(tmp_path):
     put(tmp_path, "proc/self/mountinfo", "mountinfo-hybrid.txt")
 
     assert system.collect({}, tmp_path)["cgroup"] == 1
@@ -75,7 +75,7 @@ def test_used_ports_are_found_in_real_socket_tables(tmp_path):
     ]
 
 
-def test_limits_are_parsed_from_real_sshd_output():
+def test_maxsessions_and_maxstartups_are_parsed_from_real_sshd_output():
     assert sshd.parse(text("sshd-T.txt")) == {
         "max_sessions": 10,
         "max_startups": {"start": 200, "rate": 30, "full": 400},

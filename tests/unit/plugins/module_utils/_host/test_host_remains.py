@@ -25,7 +25,7 @@ def make(root, *paths, text=""):
         path.write_text(text, encoding="utf-8")
 
 
-def test_fresh_host_has_no_leftovers(host):
+def test_empty_directories_and_podman_files_are_not_reported_as_cluster_leftovers(host):
     # The first steps of Kubespray, and Podman, create these directories.
     for folder in ("etc/kubernetes", "etc/cni/net.d", "var/lib/etcd", "var/lib/calico"):
         (host / folder).mkdir(parents=True)
@@ -34,7 +34,7 @@ def test_fresh_host_has_no_leftovers(host):
     assert remains.collect({}, host) == {"paths": [], "units": [], "node_name": None}
 
 
-def test_files_and_units_of_a_live_node_are_found(host):
+def test_kubernetes_files_and_systemd_units_of_a_running_node_are_reported(host):
     for unit in ("kubelet", "etcd", "containerd"):
         (host / f"sys/fs/cgroup/system.slice/{unit}.service").mkdir()
     make(host, "/etc/kubernetes/kubelet.env", text=ENV)
@@ -58,7 +58,7 @@ def test_files_and_units_of_a_live_node_are_found(host):
     }
 
 
-def test_other_kubernetes_distributions_are_found(host):
+def test_k3s_and_k0s_installations_are_detected(host):
     (host / "sys/fs/cgroup/system.slice/k3s.service").mkdir()
     make(host, "/etc/rancher/k3s/k3s.yaml", "/var/lib/k0s/x")
 

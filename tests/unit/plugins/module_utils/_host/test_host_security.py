@@ -51,7 +51,7 @@ def test_selinux_mode_is_detected_on_almalinux(tmp_path, enforce, mode):
     }
 
 
-def test_apparmor_disabled_differs_from_unknown(tmp_path):
+def test_apparmor_is_false_if_disabled_and_unknown_if_its_sysfs_file_is_missing(tmp_path):
     assert security.collect({}, tmp_path)["apparmor"] is None
 
     write(tmp_path, **{"sys/module/apparmor/parameters/enabled": "N\n"})

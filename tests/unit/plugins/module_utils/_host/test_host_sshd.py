@@ -37,11 +37,11 @@ def script(tmp_path):
         ("xmaxsessions 10\nmaxstartups 10:30:100\n", None),
     ],
 )
-def test_limits_are_parsed_only_from_complete_output(text, found):
+def test_sshd_limits_are_unknown_unless_both_maxsessions_and_maxstartups_are_valid(text, found):
     assert sshd.parse(text) == found
 
 
-def test_limits_are_queried_for_the_ssh_user(script, tmp_path, monkeypatch):
+def test_sshd_limits_are_queried_for_the_ssh_user(script, tmp_path, monkeypatch):
     text = f'echo "$@" > {tmp_path}/args\nprintf "maxsessions 7\\nmaxstartups 1:2:3\\n"'
     monkeypatch.setattr(sshd, "_SSHD", str(script("sshd", text)))
 

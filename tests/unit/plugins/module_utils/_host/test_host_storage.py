@@ -42,14 +42,14 @@ def test_path_is_matched_to_its_mount(path, point, kind):
     assert (mount.point, mount.kind) == (point, kind)
 
 
-def test_a_later_mount_hides_an_earlier_one():
+def test_last_mount_is_used_if_two_share_a_mount_point():
     mount = mounts.of_path(mounts.parse(MOUNTINFO), "/opt/cni/bin")
 
     assert mount is not None
     assert "noexec" in mount.options
 
 
-def test_empty_mount_table_gives_none():
+def test_mount_lookup_returns_none_if_the_mount_table_is_empty():
     assert mounts.of_path(mounts.parse(""), "/") is None
 
 
@@ -106,7 +106,7 @@ def test_space_and_inodes_are_collected_once_per_mount(tmp_path, monkeypatch):
     }
 
 
-def test_unreadable_mount_gives_unknown_values(tmp_path, monkeypatch):
+def test_free_space_is_unknown_if_statvfs_fails(tmp_path, monkeypatch):
     def statvfs(_path):
         raise PermissionError
 
@@ -120,7 +120,7 @@ def test_unreadable_mount_gives_unknown_values(tmp_path, monkeypatch):
     assert set(found["mounts"]["?"].values()) == {None}
 
 
-def test_symlinked_directory_is_on_the_mount_of_its_target(tmp_path):
+def test_symlinked_directory_is_attributed_to_the_mount_of_its_target(tmp_path):
     (tmp_path / "disk").mkdir()
     (tmp_path / "etcd").symlink_to(tmp_path / "disk")
     (tmp_path / "proc/self").mkdir(parents=True)
@@ -132,7 +132,9 @@ def test_symlinked_directory_is_on_the_mount_of_its_target(tmp_path):
     assert found["places"]["etcd"]["mount"] == f"{tmp_path}/disk"
 
 
-def test_remote_tmp_is_checked_at_its_nearest_existing_parent(tmp_path, monkeypatch):
+def test_writability_of_a_missing_remote_tmp_is_checked_at_its_nearest_existing_parent(
+    tmp_path, monkeypatch
+):
     monkeypatch.setenv("HOME", str(tmp_path))
     (tmp_path / ".ansible").mkdir()
     monkeypatch.setattr(os, "access", lambda path, _how: not path.endswith(".ansible"))
@@ -155,7 +157,7 @@ def test_temporary_directory_check_leaves_no_file(monkeypatch, tmp_path):
     assert list(tmp_path.iterdir()) == []
 
 
-def test_file_system_without_o_tmpfile_is_supported(monkeypatch):
+def test_temporary_directory_check_succeeds_if_o_tmpfile_is_unsupported(monkeypatch):
     opened = os.open
 
     def without(path, flags, *mode):
@@ -169,7 +171,7 @@ def test_file_system_without_o_tmpfile_is_supported(monkeypatch):
     storage.check_temp_space()
 
 
-def test_full_temporary_directory_raises(monkeypatch):
+def test_temporary_directory_check_raises_oserror_if_the_disk_is_full(monkeypatch):
     def full(*_arguments):
         raise OSError(errno.ENOSPC, "full")
 

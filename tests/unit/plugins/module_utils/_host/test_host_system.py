@@ -70,7 +70,7 @@ def test_os_release_is_parsed(name):
     assert system.os_release(content) == found
 
 
-def test_system_properties_are_collected(tmp_path, monkeypatch):
+def test_os_init_cgroup_cpu_memory_swap_and_locale_facts_are_collected(tmp_path, monkeypatch):
     monkeypatch.setattr(system, "_can_set", lambda name: name in ("C.UTF-8", "de_DE.UTF-8"))
     monkeypatch.setattr(os, "cpu_count", lambda: 2)
     write(
@@ -134,13 +134,13 @@ def test_cgroup_version_is_read_from_mountinfo(tmp_path, mountinfo, version):
     assert system.collect({}, tmp_path)["cgroup"] == version
 
 
-def test_no_swap_is_an_empty_list_and_not_unknown(tmp_path):
+def test_host_without_swap_reports_an_empty_list_rather_than_unknown(tmp_path):
     write(tmp_path, proc__swaps=SWAPS.splitlines(keepends=True)[0])
 
     assert system.collect({}, tmp_path)["swap"] == []
 
 
-def test_invalid_swap_list_is_unknown(tmp_path):
+def test_swap_is_unknown_if_proc_swaps_is_corrupt(tmp_path):
     write(tmp_path, proc__swaps="\0" * 100)
 
     assert system.collect({}, tmp_path)["swap"] is None

@@ -51,24 +51,24 @@ def slow(command, monkeypatch):
     return lambda name, text: command(name, f"sleep 0.2; echo '{text}'")
 
 
-def test_a_slow_firewall_is_found(slow, tmp_path):
+def test_firewall_rules_are_read_on_retry_if_iptables_save_times_out_once(slow, tmp_path):
     slow("iptables-save", UFW)
     slow("nft", '{"nftables": []}')
     found = firewall.collect({"ports": [{"protocol": "tcp", "port": 6443}]}, tmp_path)
     assert [(each["tool"], each["port"]) for each in found["closed"]] == [("ufw", 6443)]
 
 
-def test_a_slow_default_route_is_found(slow):
+def test_default_route_is_read_on_retry_if_ip_times_out_once(slow):
     slow("ip", '[{"dst": "default", "dev": "eth0", "gateway": "192.0.2.1"}]')
     assert network.collect({})["default"] == {"dev": "eth0", "via": "192.0.2.1"}
 
 
-def test_a_slow_sshd_is_read(slow):
+def test_sshd_limits_are_read_on_retry_if_sshd_times_out_once(slow):
     slow("sshd", "maxsessions 7\nmaxstartups 1:2:3")
     assert sshd.collect({})["limits"]["max_sessions"] == 7
 
 
-def test_a_second_timeout_is_reported(command, tmp_path):
+def test_collector_fails_with_a_timeout_if_its_command_also_hangs_on_retry(command, tmp_path):
     for name in ("iptables-save", "ip", "sshd"):
         command(name, HANG)
     parts = {
@@ -82,7 +82,7 @@ def test_a_second_timeout_is_reported(command, tmp_path):
     }
 
 
-def test_the_kubeadm_state_survives_timeouts(command, tmp_path):
+def test_kubeadm_state_is_partly_returned_if_kubectl_and_etcd_time_out(command, tmp_path):
     for name in (
         "usr/local/bin/etcd",
         "usr/local/bin/kubectl",
@@ -98,23 +98,23 @@ def test_the_kubeadm_state_survives_timeouts(command, tmp_path):
     assert sorted(found["timeouts"]) == ["initialized", "versions"]
 
 
-def test_an_unread_ipv4_table_is_not_an_empty_one():
+def test_routes_are_unknown_rather_than_empty_if_the_ipv4_table_cannot_be_read():
     assert network.parse("[]", [None, "[]"])["routes"] is None
 
 
-def test_a_failed_command_is_not_retried(tmp_path):
+def test_command_that_itself_exits_with_124_is_not_retried_as_a_timeout(tmp_path):
     argv = ["sh", "-c", f"echo >> {tmp_path}/runs; exit 124"]
     result = _commands.run_read_only({"kind": "command", "argv": argv}, 60)
     assert not _commands.timed_out(result)
     assert (tmp_path / "runs").read_text(encoding="utf-8") == "\n"
 
 
-def test_a_crash_in_a_download_is_not_a_timeout():
+def test_exception_in_a_download_probe_is_raised_instead_of_reported_as_a_timeout():
     with pytest.raises(ZeroDivisionError):
         downloads._at_once([lambda: 1 / 0])
 
 
-def test_the_limits_leave_time_for_the_retry():
+def test_collector_timeouts_are_long_enough_for_a_command_and_its_retry():
     first = max(
         kubeadm._COMMAND_SECONDS, *(each._TIMEOUT_SECONDS for each in (firewall, network, sshd))
     )

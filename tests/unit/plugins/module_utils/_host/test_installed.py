@@ -27,7 +27,7 @@ MANIFEST = """\
 """
 
 
-def test_missing_inputs_are_found_and_files_created_at_start_are_not(tmp_path):
+def test_missing_files_that_etcd_api_server_or_kubelet_need_to_start_are_reported(tmp_path):
     files = {
         "etc/kubernetes/manifests/kube-apiserver.yaml": MANIFEST,
         "etc/kubernetes/ssl/ca.crt": "ca",
@@ -55,11 +55,11 @@ def test_missing_inputs_are_found_and_files_created_at_start_are_not(tmp_path):
     )
 
 
-def test_blank_host_has_nothing_installed(tmp_path):
+def test_no_components_or_keys_are_reported_on_a_fresh_host(tmp_path):
     assert not any(installed.collect({}, tmp_path).values())
 
 
-def test_encryption_key_digest_covers_provider_name_and_secret_in_any_layout():
+def test_encryption_key_digest_depends_on_provider_name_and_secret_but_not_on_formatting():
     text = "- secretbox:\n    keys:\n    - name: key\n      secret: YWJj\n- identity: {}\n"
     (digest,) = installed.encryption_keys(text)
     keys = [{"secret": "bmV3", "name": "new"}, {"secret": "YWJj", "name": "key"}]
@@ -69,13 +69,13 @@ def test_encryption_key_digest_covers_provider_name_and_secret_in_any_layout():
 
 
 @pytest.mark.parametrize("name", ["../a.pem", "sub/a.pem", "a.sh"])
-def test_another_host_cannot_choose_where_a_key_is_written(tmp_path, name):
+def test_key_file_name_with_a_path_or_an_unexpected_extension_is_rejected(tmp_path, name):
     with pytest.raises(ValueError, match="does not match"):
         key_files.write(tmp_path / "ssl", ["*.pem"], {name: ""}, check_mode=False)
     assert not [*tmp_path.iterdir()]
 
 
-def test_keys_are_written_once_and_are_private(tmp_path):
+def test_key_files_are_written_idempotently_with_mode_0600(tmp_path):
     files = {"ca-key.pem": base64.b64encode(b"key").decode()}
     assert [
         key_files.write(tmp_path, ["*.pem"], files, check) for check in (True, False, False)
@@ -84,6 +84,6 @@ def test_keys_are_written_once_and_are_private(tmp_path):
     assert (tmp_path / "ca-key.pem").stat().st_mode & 0o777 == 0o600
 
 
-def test_a_file_in_place_of_the_data_directory_is_no_etcd_data(tmp_path):
+def test_regular_file_at_the_etcd_data_dir_path_is_not_reported_as_etcd_data(tmp_path):
     (tmp_path / "data").touch()
     assert not any(installed.collect({"etcd_data_dir": "/data"}, tmp_path).values())

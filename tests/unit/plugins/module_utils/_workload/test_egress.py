@@ -11,7 +11,9 @@ from ansible_collections.k8n.cluster.plugins.module_utils._workload import egres
 
 
 @pytest.mark.parametrize("server", ["127.0.0.53", "192.0.2.53"])
-def test_the_registry_is_tried_with_any_resolver(tmp_path, monkeypatch, server):
+def test_egress_test_targets_the_image_registry_with_a_local_or_remote_resolver(
+    tmp_path, monkeypatch, server
+):
     (tmp_path / "resolv.conf").write_text(f"nameserver {server}")
     (tmp_path / "kubelet-config.yaml").write_text(
         f"clusterDNS:\n- 169.254.25.10\nresolvConf: {tmp_path}/resolv.conf\n"

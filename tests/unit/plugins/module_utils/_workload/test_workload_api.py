@@ -32,7 +32,7 @@ def api(monkeypatch):
         ([ApiError("etcdserver: leader changed", 500), EXISTS], ("GET", "/pods/a")),
     ],
 )
-def test_a_write_outlasts_the_restart_of_an_etcd_member(api, errors, last):
+def test_api_write_is_retried_after_a_transient_etcd_error(api, errors, last):
     api._send.side_effect = [*errors, BODY]
     assert api.request("POST", "/pods", BODY) == BODY
     assert api._send.call_args.args[:2] == last
@@ -42,7 +42,9 @@ def test_a_write_outlasts_the_restart_of_an_etcd_member(api, errors, last):
     ("error", "requests"),
     [(RESET, 4), (EXISTS, 1), (ApiError("etcdserver: mvcc: database space exceeded", 500), 1)],
 )
-def test_persistent_error_is_reported(api, error, requests):
+def test_api_error_is_raised_after_retries_if_transient_and_immediately_otherwise(
+    api, error, requests
+):
     api._send.side_effect = error
     with pytest.raises(ApiError):
         api.request("POST", "/pods", BODY)

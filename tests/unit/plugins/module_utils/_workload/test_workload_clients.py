@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._workload import clien
 NONCE, HERE = b"n" * 16, "127.0.0.1"
 
 
-def test_a_stream_is_echoed_only_with_the_nonce():
+def test_tcp_echo_probe_succeeds_only_if_client_and_listener_share_the_nonce():
     echo = listener.StreamEcho(NONCE)
     port = echo.listen("tcp", HERE, 0)[1]
     echo.start()
@@ -40,7 +40,9 @@ def test_a_stream_is_echoed_only_with_the_nonce():
         ("10.233.0.9", 3, "10.233.0.9", "NXDOMAIN"),
     ],
 )
-def test_a_lookup_must_return_the_address_of_the_service(over_tcp, expected, code, served, error):
+def test_dns_probe_succeeds_only_if_the_response_contains_the_service_ip(
+    over_tcp, expected, code, served, error
+):
     def response(query):
         address = ipaddress.ip_address(served).packed
         record = b"\xc0\x0c" + query[-4:] + struct.pack(">IH", 5, len(address)) + address

@@ -96,7 +96,7 @@ def create(api):
     )
 
 
-def test_each_ready_node_runs_only_its_own_image_and_preempts_nothing():
+def test_each_ready_node_gets_a_non_preempting_test_pod_with_that_hosts_pause_image():
     api = MockApi()
 
     found = create(api)
@@ -139,7 +139,7 @@ def test_admission_rejection_is_distinguished_from_an_api_failure(message, state
         ("pods is forbidden: exceeded quota", "note"),
     ],
 )
-def test_every_workload_controller_must_create_its_pod(kind, owner, error, key):
+def test_deployment_statefulset_or_job_that_creates_no_pod_is_reported(kind, owner, error, key):
     api = MockApi(events=[event(owner, "FailedCreate", error)])
     api.lists["pods"].remove(gated(owner))
 
@@ -152,7 +152,7 @@ def test_every_workload_controller_must_create_its_pod(kind, owner, error, key):
     )
 
 
-def test_without_a_node_port_the_rest_is_tested():
+def test_test_pods_still_run_if_the_nodeport_service_cannot_be_created():
     found = create(
         MockApi(lambda _path, body: "NodePort" in str(body) and ApiError("exceeded quota"))
     )
@@ -161,7 +161,7 @@ def test_without_a_node_port_the_rest_is_tested():
     assert found["note"] == "a NodePort Service could not be created: exceeded quota"
 
 
-def test_other_runs_expire_by_the_clock_of_the_api_server():
+def test_expiry_of_leftover_test_namespaces_is_based_on_the_api_server_clock():
     others = [
         objects.namespace(name, "o", lifetime)
         for name, lifetime in (("old", 3599), ("young", 3601), (NAMESPACE, 1))
@@ -174,7 +174,7 @@ def test_other_runs_expire_by_the_clock_of_the_api_server():
     assert {each["namespace"]: each["expired"] for each in found} == {"old": True, "young": False}
 
 
-def test_only_test_namespaces_are_deleted():
+def test_cleanup_deletes_only_namespaces_with_a_generated_test_name():
     api = MockApi()
 
     assert (
@@ -221,7 +221,7 @@ def test_only_test_namespaces_are_deleted():
         (container(waiting={"reason": "ErrImagePull"}), None, "skipped", 5),
     ],
 )
-def test_stuck_pod_gets_a_reason_and_is_waited_for_only_while_that_can_help(
+def test_wait_for_a_stuck_test_pod_reports_a_reason_and_ends_early_on_permanent_errors(
     monkeypatch, status, warning, state, seconds
 ):
     slept = []
