@@ -193,7 +193,7 @@ def test_host_that_is_not_registered_as_a_node_blocks(cluster):
     assert judged(cluster)[0][1]["fix"] == RUN_AGAIN
 
 
-def test_node_with_another_name_is_matched_by_address_or_hostname_override(cluster):
+def test_node_named_unlike_its_host_is_matched_by_address_or_kube_override_hostname(cluster):
     kubernetes(cluster)["nodes"][2]["name"] = "worker-3"
     assert judged(cluster) == []
 
@@ -273,7 +273,7 @@ def test_node_role_that_differs_from_the_inventory_blocks(cluster):
     ]
 
 
-def test_control_plane_taint_that_contradicts_the_groups_warns(cluster):
+def test_control_plane_taint_on_a_worker_or_missing_from_a_dedicated_control_plane_warns(cluster):
     kubernetes(cluster)["nodes"][0]["taints"] = []
     kubernetes(cluster)["nodes"][1]["taints"] = [TAINT]
 
@@ -301,7 +301,7 @@ def test_control_plane_taint_that_contradicts_the_groups_warns(cluster):
     ]
 
 
-def test_kubelet_version_skew_warns_or_blocks(cluster):
+def test_kubelet_version_skew_warns_if_supported_and_blocks_if_unsupported(cluster):
     expected = {
         "v1.36.0": ["block"], "v1.35.4": [], "v1.35.3": ["warn"], "v1.34.9": ["warn"], "v1.32.0": ["warn"],
         "v1.31.9": ["block"],
@@ -369,7 +369,7 @@ def test_cordoned_node_warns(cluster):
     assert judged(cluster)[0][1]["message"].startswith("The node is cordoned: no new")
 
 
-def test_taints_missing_from_the_inventory_warn(cluster):
+def test_node_taint_that_is_not_listed_in_node_taints_warns(cluster):
     kubernetes(cluster)["nodes"][2]["taints"] = [
         "example.org/mine:NoExecute", "wanted:NoSchedule", "soft:PreferNoSchedule", "nvidia.com/gpu:NoSchedule",
         "node.kubernetes.io/disk-pressure:NoSchedule",
@@ -432,7 +432,7 @@ def test_disk_pressure_blocks(cluster):
     ]
 
 
-def test_unsafe_node_name_is_kept_out_of_fix_commands(cluster):
+def test_node_name_with_shell_metacharacters_is_replaced_by_a_placeholder_in_fix_commands(cluster):
     kubernetes(cluster)["nodes"][1].update(
         name="n2'; rm -rf /; '", addresses=["10.0.0.2"], cordoned=True
     )
@@ -444,7 +444,7 @@ def test_unsafe_node_name_is_kept_out_of_fix_commands(cluster):
     assert judged(cluster)[0][1]["fix"].endswith(f"\n  kubectl taint nodes NAME {TAINT}-")
 
 
-def test_fix_commands_use_a_responding_api_server(cluster):
+def test_suggested_kubectl_commands_use_the_local_api_server_if_the_first_one_is_down(cluster):
     """Root's kubeconfig points to the first control plane host, which may be the unreachable one."""
     lost = Host("n0", frozenset({"kube_control_plane"}))
     both = replace(cluster, hosts={"n0": lost, **cluster.hosts})
@@ -521,7 +521,7 @@ def test_unhealthy_system_pods_are_reported_by_cause(cluster):
     ("other", "waits", "described"),
     [("metrics-server-7", True, "kube-scheduler-n3"), ("coredns-8", False, "coredns-8")],
 )
-def test_a_starting_pod_is_waited_for_unless_an_essential_one_has_an_error(
+def test_fix_suggests_waiting_for_a_starting_pod_unless_an_essential_pod_is_crashing(
     cluster, other, waits, described
 ):
     starting = {**pod("kube-scheduler-n3", "n3", "Running, not ready"), "starting": True}
@@ -535,7 +535,7 @@ def test_a_starting_pod_is_waited_for_unless_an_essential_one_has_an_error(
     assert f"describe pod {described}\n" in found["fix"]
 
 
-def test_fix_shows_the_current_log_of_a_running_pod(cluster):
+def test_suggested_kubectl_logs_command_omits_previous_for_a_running_but_unready_pod(cluster):
     kubernetes(cluster)["pods"] = {
         "count": 20,
         "not_well": [pod("coredns-8", "n3", "Running, not ready")],
@@ -612,7 +612,9 @@ def test_daemonset_pod_missing_on_a_node_is_reported(cluster, missing, severity,
         ("kube-ovn-pinger-a", "warn"), ("kube-ovn-monitor-5f-a", "warn"),
     ],
 )  # fmt: skip
-def test_crashing_network_pod_blocks_only_if_essential(cluster, name, severity):
+def test_crashing_cni_pod_blocks_but_a_crashing_network_monitoring_pod_only_warns(
+    cluster, name, severity
+):
     kubernetes(cluster)["pods"]["not_well"] = [
         {"name": name, "node": "n2", "state": "CrashLoopBackOff", "why": "", "image": ""}
     ]

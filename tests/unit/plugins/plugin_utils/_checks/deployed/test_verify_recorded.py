@@ -88,7 +88,9 @@ def test_healthy_cluster_has_no_findings() -> None:
 
 
 @pytest.mark.parametrize("path", FAULTS, ids=lambda path: path.stem)
-def test_each_fault_is_reported_by_the_expected_check_and_host(path: Path) -> None:
+def test_each_recorded_fault_is_reported_by_the_expected_check_on_the_expected_host(
+    path: Path,
+) -> None:
     said = dict(HEADER.findall(path.read_text(encoding="utf-8")))
     roles = recorded()["roles"]
 
@@ -106,7 +108,9 @@ def test_each_fault_is_reported_by_the_expected_check_and_host(path: Path) -> No
 
 
 @pytest.mark.parametrize("path", FAULTS, ids=lambda path: path.stem)
-def test_fix_has_commands_unless_the_fault_script_undoes_the_fault(path: Path) -> None:
+def test_finding_for_each_recorded_fault_has_fix_commands_unless_its_script_has_a_repair_step(
+    path: Path,
+) -> None:
     """tests/e2e runs these commands verbatim."""
     own = path.read_text(encoding="utf-8")
     shared = re.findall(r"^# then: (\S+)$", own, re.MULTILINE)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tests for the webhook, disruption budget and DNS checks, and for suppressing findings that others explain."""
+"""Tests for the webhook, disruption budget and DNS checks, and for hiding findings that another finding causes."""
 
 from __future__ import annotations
 
@@ -208,7 +208,7 @@ def test_missing_coredns_pods_or_deployment_are_reported(cluster):
 
 
 def explained(**places):
-    """Run causes.explain and return each place's remaining problem ids and unknown checks."""
+    """Run causes.explain and return the remaining problem ids and unknown checks of each host and the cluster."""
     judged = {
         place.replace("cluster", CLUSTER): Judged(
             problems=[
@@ -226,7 +226,7 @@ def explained(**places):
     }
 
 
-def test_finding_explained_by_another_becomes_unknown():
+def test_symptom_is_downgraded_to_unknown_if_its_likely_cause_is_also_reported():
     found = explained(
         n1={"kubelet_not_running": "block", "node_not_ready": "block", "node_cordoned": "warn"},
         n2={"node_not_ready": "block", "cluster_dns_silent": "block"},
@@ -252,7 +252,7 @@ def test_finding_explained_by_another_becomes_unknown():
     }
 
 
-def test_missing_node_explains_dns_failures():
+def test_dns_failures_are_suppressed_if_a_host_is_not_registered_as_a_node():
     found = explained(
         n1={"node_missing": "block", "cluster_dns_silent": "block"},
         n2={"cluster_dns_silent": "block"},
@@ -260,7 +260,7 @@ def test_missing_node_explains_dns_failures():
     assert [problems for problems, _unknown in found.values()] == [["node_missing"], []]
 
 
-def test_not_ready_node_explains_dns_failures_on_other_hosts():
+def test_dns_failures_on_other_hosts_are_suppressed_if_a_node_is_not_ready():
     found = explained(
         n1={"kubelet_not_running": "block", "node_not_ready": "block"},
         n2={"cluster_dns_silent": "block"},
@@ -270,14 +270,14 @@ def test_not_ready_node_explains_dns_failures_on_other_hosts():
     )  # fmt: skip
 
 
-def test_unreachable_host_explains_its_node_but_keeps_the_etcd_finding():
+def test_unreachable_host_suppresses_node_not_ready_but_not_its_unhealthy_etcd_member():
     found = explained(
         n1={"unreachable": "block", "etcd_member_unhealthy": "block", "node_not_ready": "block"}
     )
     assert found["n1"][0] == ["unreachable", "etcd_member_unhealthy"]
 
 
-def test_rejected_credentials_explain_a_kubelet_that_is_not_running():
+def test_kubelet_not_running_is_suppressed_if_the_api_server_rejects_its_credentials():
     found = explained(n1={"kubelet_not_running": "block", "kubelet_refused": "block"})
     assert found["n1"][0] == ["kubelet_refused"]
 
@@ -296,21 +296,21 @@ def test_warning_never_suppresses_a_blocking_finding():
 
 
 @pytest.mark.parametrize("whole", [True, False])
-def test_etcd_member_explains_an_api_failure_only_if_no_member_is_healthy(whole):
+def test_api_server_failure_is_attributed_to_etcd_only_if_no_etcd_member_is_healthy(whole):
     others: dict[str, dict[str, str]] = {} if whole else {"n2": {}}
     found = explained(n1={"etcd_member_unhealthy": "block", "api_server_silent": "block"}, **others)
 
     assert ("api_server_silent" in found["n1"][0]) is not whole
 
 
-def test_causes_table_names_only_registered_checks():
+def test_cause_and_symptom_table_contains_only_registered_check_ids():
     from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.registry import REGISTRY
 
     named = {name for effect, others, _where in causes._CAUSES for name in (effect, *others)}
     assert named <= set(REGISTRY)
 
 
-def test_unknown_check_explains_no_finding():
+def test_check_with_an_unknown_result_does_not_suppress_other_findings():
     judged = {
         "n1": Judged(
             problems=[block("node_not_ready", "m", "f")],

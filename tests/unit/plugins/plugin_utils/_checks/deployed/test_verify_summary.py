@@ -70,7 +70,7 @@ def test_summary_explains_how_to_use_a_fetched_kubeconfig():
     )
 
 
-def test_summary_explains_how_to_fetch_the_kubeconfig():
+def test_summary_shows_the_command_to_fetch_the_kubeconfig_if_it_was_not_fetched():
     assert summary.text(NODES, "node-1", "", True).endswith(
         "\n\n"
         "To use the cluster, run on node-1 as root:\n  kubectl get pods -A\n"

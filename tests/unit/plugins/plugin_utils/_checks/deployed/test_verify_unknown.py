@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tests that data that could not be read or evaluated never counts as a pass."""
+"""Tests that a check never passes if its data could not be read or evaluated."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def with_pods(statuses):
 @pytest.mark.parametrize(
     "key", ["nodes", "pods", "daemonsets", "dns_replicas", "dns_policies", "webhooks"]
 )
-def test_unreadable_resource_list_blocks(key):
+def test_failure_to_list_a_kubernetes_resource_type_blocks(key):
     cluster = whole()
     cluster.found["n1"]["kubernetes"].update({key: None, "errors": {key: "Timeout"}})
 
@@ -63,7 +63,7 @@ def test_unreadable_resource_list_blocks(key):
 
 
 @pytest.mark.parametrize("key", ["members", "health"])
-def test_unreadable_etcd_state_blocks(key):
+def test_failure_to_read_the_etcd_member_list_or_health_blocks(key):
     cluster = whole()
     for each in cluster.found.values():
         each["etcd"][key] = None
@@ -71,7 +71,7 @@ def test_unreadable_etcd_state_blocks(key):
     assert blocking(cluster) == {(CLUSTER, "etcd_unreadable")}
 
 
-def test_a_control_plane_outside_the_limit_does_not_block():
+def test_control_plane_host_that_was_not_probed_causes_no_finding():
     cluster = whole()
     lose(cluster, "n1")
 
@@ -99,7 +99,7 @@ def test_broken_control_plane_component_blocks(change, expected):
     assert blocking(cluster) == {("n1", expected)}
 
 
-def test_faults_that_do_not_stop_the_cluster_yet_are_warnings():
+def test_unavailable_apiservice_uninitialized_node_and_disabled_systemd_unit_only_warn():
     cluster = whole()
     cluster.found["n1"]["control_plane"]["api_services"] = [
         {"name": "v1.example.org", "why": "no Service"}
@@ -118,7 +118,7 @@ def test_faults_that_do_not_stop_the_cluster_yet_are_warnings():
     }
 
 
-def test_many_crashing_pods_do_not_hide_the_scheduler():
+def test_crashing_scheduler_is_still_reported_among_500_other_crashing_pods():
     names = [*(f"filebeat-{number}" for number in range(500)), "kube-scheduler-n1"]
     cluster = with_pods(
         {name: {"phase": "Running", "containerStatuses": [CRASHING]} for name in names}
@@ -128,7 +128,7 @@ def test_many_crashing_pods_do_not_hide_the_scheduler():
     assert "logs kube-scheduler-n1" in problems(cluster)["n1", "system_pod_not_running"]["fix"]
 
 
-def test_last_state_without_timestamps_is_tolerated():
+def test_ready_container_whose_last_termination_has_no_timestamps_causes_no_finding():
     container = {
         "ready": True, "restartCount": 4, "state": {"running": {"startedAt": "2026-01-01T00:00:00Z"}},
         "lastState": {"terminated": {"reason": "ContainerStatusUnknown", "startedAt": None, "finishedAt": None}},
@@ -156,7 +156,7 @@ def test_last_state_without_timestamps_is_tolerated():
         ({"state": {"terminated": {"exitCode": 0}}}, CRASHING, "-c calico-node --previous"),
     ],
 )
-def test_the_fix_shows_the_log_of_the_failing_container(init, main, options):
+def test_suggested_kubectl_logs_command_selects_the_failing_container(init, main, options):
     status = {
         "phase": "Pending",
         "initContainerStatuses": [{"name": "install-cni", **init}],
@@ -169,7 +169,7 @@ def test_the_fix_shows_the_log_of_the_failing_container(init, main, options):
     assert found["fix"].endswith(f"logs calico-node-a {options}")
 
 
-def test_an_exception_affects_only_its_check(monkeypatch):
+def test_exception_in_one_check_is_reported_and_the_other_checks_still_run(monkeypatch):
     cluster = whole()
     cluster.found["n1"]["kubernetes"]["nodes"][1]["pressure"] = [
         {"type": "DiskPressure", "why": ""}
@@ -192,7 +192,7 @@ def test_an_exception_affects_only_its_check(monkeypatch):
 @pytest.mark.parametrize(
     "part", ["etcd", "kubernetes", "control_plane", "kubelet", "dns", "certificates", "sysctl"]
 )
-def test_a_collector_that_failed_blocks(part, prefix, expected):
+def test_crash_or_timeout_while_collecting_data_on_a_host_blocks(part, prefix, expected):
     cluster = whole()
     cluster.found["n1"].update(
         {part: None, "failures": [{"part": part, "reason": f"{prefix}details"}]}
@@ -202,7 +202,7 @@ def test_a_collector_that_failed_blocks(part, prefix, expected):
     assert blocking(cluster) == {("n1", expected)}
 
 
-def test_a_stored_probe_of_release_0_1_0_still_fits():
+def test_probe_result_saved_by_release_0_1_0_is_still_valid_under_the_current_schema():
     added = ("control_plane", "not_enabled", "pause_image", "failures")
 
     assert shape.fits(
@@ -210,7 +210,7 @@ def test_a_stored_probe_of_release_0_1_0_still_fits():
     )
 
 
-def test_causes_table_has_no_cycle():
+def test_cause_and_symptom_table_has_no_cycle():
     """In a cycle every finding would be suppressed, and the run would pass."""
     graph = graphlib.TopologicalSorter()
     for effect, explained_by, _where in causes._CAUSES:
@@ -220,7 +220,9 @@ def test_causes_table_has_no_cycle():
 
 
 @pytest.mark.parametrize(("reason", "unhealthy"), [("Error", 1), ("Unknown", 0)])
-def test_a_power_loss_is_not_a_crash(reason, unhealthy):
+def test_container_restart_caused_by_a_power_loss_does_not_mark_the_pod_unhealthy(
+    reason, unhealthy
+):
     at = "1970-01-01T00:00:00Z"
     ended = {"terminated": {"reason": reason, "exitCode": 255, "startedAt": at, "finishedAt": at}}
     container = {

@@ -52,14 +52,14 @@ def severities(problems):
 
 
 @pytest.mark.parametrize(("age", "patience"), [(None, 20), (35, 95), (3600, 20), (-(10**9), 130)])
-def test_clients_of_a_restarted_api_server_get_time_to_reconnect(age, patience):
+def test_workload_test_waits_longer_if_the_api_server_restarted_recently(age, patience):
     cluster = cluster_of(3)
     cluster.found["n1"]["control_plane"]["api_server_seconds"] = age
 
     assert plan.make(cluster, (), 0, "owner")["patience"] == patience
 
 
-def test_a_healthy_cluster_passes_every_layer():
+def test_healthy_cluster_passes_all_traffic_checks_and_the_test_namespace_is_deleted():
     test = Simulation(cluster_of(3))
 
     assert test.verify() == {}
@@ -71,7 +71,7 @@ def test_a_healthy_cluster_passes_every_layer():
 
 
 @pytest.mark.parametrize("size", [3, 10, 30])
-def test_a_node_that_is_cut_off_is_one_finding(size):
+def test_node_isolated_from_the_pod_network_yields_one_finding_at_any_cluster_size(size):
     test = Simulation(cluster_of(size), cut_off("n3"))
     test.cluster.found["n3"]["dns"]["answers"][0]["error"] = "no answer"
 
@@ -82,7 +82,7 @@ def test_a_node_that_is_cut_off_is_one_finding(size):
     assert set(matrix.values[matrix.rows.index("n3")]) == {None, 8}
 
 
-def test_the_message_names_direction_protocol_and_family():
+def test_pod_network_finding_names_the_failing_direction_protocol_and_ip_family():
     def fails(_host, probe):
         return probe["kind"] == "loss" and probe["address"] == "fd86::2"
 
@@ -117,7 +117,9 @@ def test_the_message_names_direction_protocol_and_family():
         (failing("kubelet"), "n1", "kubelet_unreachable", "block"),
     ],
 )
-def test_each_layer_is_reported_once(fails, place, check, severity):
+def test_each_kind_of_traffic_failure_yields_one_finding_on_the_responsible_host(
+    fails, place, check, severity
+):
     test = Simulation(cluster_of(3), fails)
 
     assert severities(test.verify()) == {(place, check): severity}
@@ -160,7 +162,7 @@ def test_a_pod_that_does_not_run_is_reported_with_its_reason(hosts, state, place
         (failing("mtu"), {(CLUSTER, "pod_mtu_wrong"): "block"}),
     ],
 )
-def test_a_cluster_wide_policy_excuses_only_what_it_can_cause(fails, expected):
+def test_global_network_policy_downgrades_only_failures_that_a_policy_could_cause(fails, expected):
     assert (
         severities(
             Simulation(cluster_of(3), fails, policies=["globalnetworkpolicies/deny"]).verify()
@@ -169,13 +171,13 @@ def test_a_cluster_wide_policy_excuses_only_what_it_can_cause(fails, expected):
     )
 
 
-def test_a_broken_controller_blocks_although_traffic_passes():
+def test_controller_that_creates_no_pod_for_a_job_blocks_even_if_traffic_passes():
     test = Simulation(cluster_of(3), fault="no pod was created for a new Job: timeout")
 
     assert severities(test.verify()) == {(CLUSTER, "workload_not_created"): "block"}
 
 
-def test_a_disabled_test_contacts_no_host_and_passes_nothing():
+def test_disabled_workload_test_contacts_no_host_and_reports_its_checks_as_skipped():
     test = Simulation(cluster_of(3))
 
     assert (
@@ -194,7 +196,7 @@ def test_batch_results_of_release_0_1_0_report_traffic_as_not_tested():
     assert test.verdict["status"] == "not_run"
 
 
-def test_batches_of_one_worker_test_both_directions_and_merge():
+def test_results_of_single_host_batches_are_merged_and_cover_both_traffic_directions():
     test = Simulation(cluster_of(3), cut_off("n3"))
     merged = {host: test.records([host])[host] for host in test.cluster.hosts}
 
@@ -206,7 +208,7 @@ def test_batches_of_one_worker_test_both_directions_and_merge():
     }
 
 
-def test_a_cause_on_one_of_two_nodes_explains_the_failure_between_them():
+def test_traffic_failure_between_two_nodes_is_suppressed_if_either_has_a_known_cause():
     test = Simulation(cluster_of(3), cut_off("n2"))
     test.cluster.found["n3"]["kubelet"]["service"] = "inactive"
     test.cluster.found["n2"]["kubelet"]["ranges"][0]["address"] = "10.233.99.1/24"
@@ -214,7 +216,7 @@ def test_a_cause_on_one_of_two_nodes_explains_the_failure_between_them():
     assert [*test.verify()] == [("n2", "pod_range_differs"), ("n3", "kubelet_not_running")]
 
 
-def test_a_lost_listener_is_not_a_network_fault():
+def test_stopped_test_pod_is_reported_as_an_untested_node_instead_of_a_network_fault():
     test = Simulation(cluster_of(3), failing("pod loss mtu", target="n2"))
     test.results["n2", "probe"] = {"error": "the test pod was stopped"}
 
@@ -225,7 +227,9 @@ def test_a_lost_listener_is_not_a_network_fault():
     "result", [{"failed": True, "msg": "timed out"}, {"found": {"probes": []}}, {"found": 7}]
 )
 @pytest.mark.parametrize("step", ["create", "probe"])
-def test_a_step_without_a_usable_result_fails_the_test_and_still_cleans_up(step, result):
+def test_failed_or_malformed_create_or_probe_step_blocks_and_the_namespace_is_still_deleted(
+    step, result
+):
     test = Simulation(cluster_of(3))
     test.results["n1", step] = result
 
@@ -233,7 +237,7 @@ def test_a_step_without_a_usable_result_fails_the_test_and_still_cleans_up(step,
     assert test.requests[-1][1] == "delete"
 
 
-def test_a_node_that_is_down_gets_no_pod_and_no_second_finding():
+def test_node_with_a_stopped_kubelet_gets_no_test_pod_and_no_additional_finding():
     test = Simulation(cluster_of(3))
     test.cluster.found["n2"]["kubelet"]["service"] = "inactive"
 
@@ -242,7 +246,7 @@ def test_a_node_that_is_down_gets_no_pod_and_no_second_finding():
 
 
 @pytest.mark.parametrize("level", ["off", "warn"])
-def test_waived_cause_does_not_hide_broken_traffic(level):
+def test_broken_pod_traffic_is_reported_if_the_check_for_its_cause_is_set_to_off_or_warn(level):
     test = Simulation(cluster_of(3), cut_off("n2"))
     test.cluster.found["n2"]["sysctl"]["differ"] = [
         {"key": "net/ipv4/ip_forward", "written": "1", "running": "0"}
@@ -259,14 +263,16 @@ def test_waived_cause_does_not_hide_broken_traffic(level):
         ({"kube_proxy_nodeport_addresses": "[192.168.0.0/24]"}, "node_port"),
     ],
 )
-def test_features_disabled_by_settings_are_not_probed(variables, kind):
+def test_dns_and_node_ports_are_not_probed_if_inventory_variables_disable_or_restrict_them(
+    variables, kind
+):
     test = Simulation(cluster_of(3), failing(kind, target="n2"))
     test.cluster.hosts["n2"].variables.update(variables)
 
     assert test.verify() == {}
 
 
-def test_the_probes_of_a_worker_do_not_grow_with_the_cluster():
+def test_number_of_probes_per_worker_is_the_same_for_30_and_300_nodes():
     def most(size):
         test = Simulation(cluster_of(size))
         assert test.verify() == {}
@@ -277,7 +283,7 @@ def test_the_probes_of_a_worker_do_not_grow_with_the_cluster():
     assert most(30) == most(300)
 
 
-def test_only_expired_runs_and_dead_runs_of_this_control_node_are_removed():
+def test_old_test_namespaces_are_deleted_only_if_expired_or_left_by_a_dead_local_process():
     with subprocess.Popen(["true"]) as ended:
         pass
     owners = {
@@ -302,7 +308,7 @@ def test_only_expired_runs_and_dead_runs_of_this_control_node_are_removed():
 
 @settings(derandomize=True, deadline=None, max_examples=100, database=None)
 @given(st.dictionaries(st.tuples(*[st.sampled_from("abcde")] * 2), st.booleans(), min_size=1))
-def test_every_failed_pair_is_blamed_once_on_one_of_its_ends(tried):
+def test_each_failed_node_pair_is_attributed_once_and_never_to_an_unrelated_node(tried):
     failed = [pair for pair, fails in tried.items() if fails]
 
     blamed = [(node, pair) for node, pairs in blame.blame(tried, failed) for pair in pairs]

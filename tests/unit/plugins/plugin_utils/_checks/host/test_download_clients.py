@@ -143,7 +143,9 @@ def mirrors(prefix, host, **options):
     }
 
 
-def test_file_server_with_a_private_ca_needs_a_trust_setting(check, serve, ca):
+def test_file_server_with_a_private_ca_passes_only_if_the_ca_is_trusted_or_validation_is_off(
+    check, serve, ca
+):
     url = f"https://{serve(certificate=ca)}/file"
     assert "set https_proxy_cert_file to its path" in check(url)
     assert "this host lacks that file" in check(url, proxies={"ssl_cert_file": f"{ca}.gone"})
@@ -151,7 +153,9 @@ def test_file_server_with_a_private_ca_needs_a_trust_setting(check, serve, ca):
     assert check(url, download_validate_certs=False) == ""
 
 
-def test_registry_with_a_private_ca_needs_a_trust_setting(check, serve, ca, tmp_path):
+def test_registry_with_a_private_ca_passes_only_if_the_runtime_trusts_it_or_skips_verify(
+    check, serve, ca, tmp_path
+):
     host = serve(certificate=ca)
     assert "set ca in containerd_registries_mirrors" in check(images=host)
     assert check(images=host, **mirrors(host, host, ca=ca)) == ""
@@ -167,7 +171,7 @@ def test_registry_with_a_private_ca_needs_a_trust_setting(check, serve, ca, tmp_
 
 
 @pytest.mark.parametrize("runtime", ["containerd", "crio"])
-def test_the_printed_setting_allows_plain_http(check, serve, runtime):
+def test_plain_http_registry_blocks_until_the_suggested_setting_is_applied(check, serve, runtime):
     host = serve()
     found = check(images=host, container_manager=runtime)
     assert found.partition(":")[0].split() == ["block", "registry_plain_http"]
@@ -175,7 +179,9 @@ def test_the_printed_setting_allows_plain_http(check, serve, runtime):
     assert check(images=host, container_manager=runtime, **fix) == ""
 
 
-def test_docker_needs_insecure_registries_for_plain_http(check, serve, tmp_path):
+def test_plain_http_registry_passes_with_docker_only_if_listed_as_an_insecure_registry(
+    check, serve, tmp_path
+):
     host = serve()
     given = {"images": host, "container_manager": "docker"}
     assert f"add {host} to docker_insecure_registries" in check(**given)
@@ -185,7 +191,7 @@ def test_docker_needs_insecure_registries_for_plain_http(check, serve, tmp_path)
     assert check(**given) == ""
 
 
-def test_one_setting_turns_off_both_registry_checks():
+def test_turning_off_registry_unreachable_also_turns_off_registry_plain_http():
     assert levels.read({"registry_unreachable": "off"}, None).levels["registry_plain_http"] == "off"
 
 
@@ -208,7 +214,9 @@ def test_missing_server_or_proxy_credentials_are_reported(check, serve, monkeypa
     )
 
 
-def test_no_proxy_applies_to_each_redirect_and_each_client(check, serve):
+def test_no_proxy_is_evaluated_per_redirect_and_separately_for_file_and_image_downloads(
+    check, serve
+):
     proxy = serve()
     host = serve(lambda _request: (302, {"Location": "http://far.test/file"}, {}))
     assert (
@@ -287,7 +295,9 @@ def test_image_check_uses_anonymous_tokens_and_the_mirror_path(serve):
         ),
     ],
 )
-def test_the_package_manager_ignores_no_proxy(check, serve, tmp_path, file, content):
+def test_package_repositories_are_checked_through_the_proxy_even_if_listed_in_no_proxy(
+    check, serve, tmp_path, file, content
+):
     (tmp_path / file).parent.mkdir(parents=True)
     (tmp_path / file).write_text(content.replace("URL", f"http://{serve()}/secret"))
     proxies = {"http_proxy": "http://me:secret@dead.test:3128", "no_proxy": "good.test"}
@@ -305,7 +315,7 @@ def test_missing_chart_repository_blocks(check, serve):
     assert found.startswith("block") and found.endswith("set custom_cni_chart_repository_url.")
 
 
-def test_only_the_delegate_downloads(check):
+def test_download_run_once_limits_the_download_check_to_the_download_delegate_host(check):
     assert check("http://far.test/f", download_run_once=True, download_delegate="node").startswith(
         "block"
     )
@@ -382,7 +392,9 @@ def test_no_proxy_matching_follows_go_rules(entry, direct, proxied):
         ),
     ],
 )
-def test_image_references_are_normalised_or_rejected(text, normalized):
+def test_valid_image_reference_is_expanded_to_its_full_form_and_an_invalid_one_is_rejected(
+    text, normalized
+):
     assert str(reference.parse(text)) == normalized
 
 
@@ -394,13 +406,15 @@ def without_storage(request):
     )
 
 
-def test_unreachable_blob_storage_blocks(check, serve):
+def test_registry_that_redirects_blobs_to_an_unreachable_server_blocks(check, serve):
     host = serve(without_storage)
     found = check(images=host, **mirrors(host, f"http://{host}"))
     assert found.startswith("block") and "storage.test" in found
 
 
-def test_background_pull_is_not_started_if_it_would_fail(serve, monkeypatch):
+def test_background_image_pull_is_not_started_if_the_registry_blob_storage_is_unreachable(
+    serve, monkeypatch
+):
     def fetch(host):
         sources = {
             "pull": "/absent",
@@ -416,7 +430,7 @@ def test_background_pull_is_not_started_if_it_would_fail(serve, monkeypatch):
     assert len(started) == 1
 
 
-def test_slow_lookups_extend_the_time_limit(check, serve, monkeypatch):
+def test_slow_dns_lookups_extend_the_time_limit_of_the_download_check(check, serve, monkeypatch):
     monkeypatch.setattr(collector, "_SECONDS_ALL", 0.01)
     web.lookup_seconds.append(6)
     assert check(f"http://{serve(lambda _request: time.sleep(0.1) or (200, {}, {}))}/file") == ""

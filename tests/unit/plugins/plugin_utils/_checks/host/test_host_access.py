@@ -29,7 +29,7 @@ def test_healthy_host_passes():
     assert (judged.problems, judged.unknown, judged.skipped) == ([], [], [])
 
 
-def test_reported_problem_is_kept_and_its_check_does_not_pass():
+def test_problem_reported_by_the_host_is_included_and_only_its_check_does_not_pass():
     problem = warn("sudo_slow", "One sudo takes 3 s.", "Fix it.")
 
     judged = judge(HEALTHY, [problem])
@@ -50,7 +50,7 @@ def test_other_sudo_checks_are_unknown_if_sudo_does_not_work(status):
     ]
 
 
-def test_root_needs_no_sudo():
+def test_sudo_checks_are_skipped_if_the_ssh_user_is_root():
     judged = judge({**HEALTHY, "sudo": {"status": "root"}}, [])
 
     assert judged.skipped == [
@@ -58,7 +58,7 @@ def test_root_needs_no_sudo():
     ]
 
 
-def test_login_time_checks_are_skipped_for_an_open_connection():
+def test_ssh_login_time_checks_are_skipped_if_the_connection_was_already_open():
     judged = judge({**HEALTHY, "latency": {**LATENCY, "connect_seconds": None}}, [])
 
     assert judged.skipped == [
@@ -68,7 +68,7 @@ def test_login_time_checks_are_skipped_for_an_open_connection():
     assert "ssh_high_rtt" in judged.passed
 
 
-def test_round_trip_is_unknown_if_only_whole_commands_were_timed():
+def test_ssh_round_trip_check_is_unknown_if_latency_was_measured_only_with_whole_commands():
     judged = judge({**HEALTHY, "latency": {**LATENCY, "method": "command"}}, [])
 
     assert judged.unknown == [
@@ -97,7 +97,7 @@ def test_ssh_checks_are_skipped_on_the_control_node():
         ("probe_failed", ["unreachable"]),
     ],
 )
-def test_other_checks_are_unknown_if_the_probe_did_not_run(lost, passed):
+def test_remaining_access_checks_are_unknown_if_the_host_could_not_be_probed(lost, passed):
     values = {"latency": None, "sudo": None, "hostname": None}
 
     judged = judge(values, [block(lost, "No.", "Fix it.")])
@@ -113,7 +113,7 @@ def test_fqdn_check_is_unknown_if_the_host_cannot_resolve_its_name():
     assert judged.unknown == [("hostname_fqdn_differs", "The host cannot resolve its own FQDN.")]
 
 
-def test_hostname_mismatch_is_skipped_if_kubespray_keeps_the_hostname():
+def test_hostname_mismatch_check_is_skipped_if_override_system_hostname_is_false():
     # The check is skipped even if the host reported a mismatch.
     mismatch = block("hostname_mismatch", "No.", "Rename it.")
 

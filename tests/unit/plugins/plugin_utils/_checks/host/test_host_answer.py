@@ -30,7 +30,7 @@ def test_valid_host_response_is_parsed():
     )
 
 
-def test_unrequested_or_malformed_parts_are_dropped():
+def test_unrequested_or_malformed_fields_of_a_host_response_are_dropped():
     given = {
         "root": "yes",
         "container": "\x1b[31m",

@@ -38,7 +38,7 @@ def subject(monkeypatch):
     return put
 
 
-def test_evaluator_gets_its_data_and_its_findings_are_returned(subject):
+def test_host_check_receives_the_collected_data_and_its_findings_appear_in_the_result(subject):
     seen = []
 
     def function(found, host):
@@ -72,7 +72,7 @@ def test_evaluator_gets_its_data_and_its_findings_are_returned(subject):
         ),
     ],
 )
-def test_checks_are_unknown_if_collection_failed(subject, answer, reason):
+def test_host_checks_are_unknown_if_their_data_could_not_be_collected(subject, answer, reason):
     def function(found, _host):
         if found["x"] < 1:
             yield PROBLEM
@@ -98,8 +98,8 @@ def test_control_characters_from_a_host_are_sanitised_in_findings(subject):
     assert judged.skipped == [("b_bad", "It says ?[31m?.")]
 
 
-def test_findings_before_a_crash_are_kept(subject):
-    """If an evaluator crashes halfway, its remaining checks must not count as passed."""
+def test_check_that_crashes_midway_still_reports_its_earlier_findings(subject):
+    """If an evaluator crashes halfway, its remaining checks must not be reported as passed."""
 
     def function(_found, _host):
         yield PROBLEM
@@ -113,13 +113,13 @@ def test_findings_before_a_crash_are_kept(subject):
     assert ([each.id for each in judged.unknown], judged.passed) == (["b_bad"], [])
 
 
-def test_collector_request_includes_each_evaluators_options(subject):
+def test_data_request_sent_to_a_host_includes_the_options_of_every_check_module(subject):
     subject(None, wants=lambda host: {"names": [host.name]})
 
     assert judge.wants(HOST) == {"etcd_member": True, "names": ["n1"], "left_out": []}
 
 
-def test_evaluators_use_distinct_keys_in_the_collector_request():
+def test_no_two_check_modules_use_the_same_key_in_the_data_request_sent_to_a_host():
     """With a shared key, one evaluator's request would overwrite another's."""
     settings = {"directories": {"etcd": "/srv/etcd"}, "ports": [], "downloads": {}}
     member, worker = (
@@ -134,18 +134,18 @@ def test_evaluators_use_distinct_keys_in_the_collector_request():
     assert judge.wants(worker)["etcd_data_dir"] == "/srv/etcd"
 
 
-def test_a_collector_whose_checks_are_all_off_is_left_out(subject):
+def test_data_is_not_collected_on_the_host_if_all_checks_that_use_it_are_off(subject):
     subject(None)
 
     assert judge.wants(HOST, {"a_bad"})["left_out"] == []
     assert judge.wants(HOST, {"a_bad", "b_bad", "c_bad"})["left_out"] == ["a"]
 
 
-def test_every_evaluator_has_a_collector():
+def test_every_host_check_module_has_a_matching_data_collector():
     assert set(judge.JUDGES) <= set(PARTS)
 
 
-def test_each_check_and_threshold_belongs_to_one_evaluator():
+def test_no_check_id_or_threshold_is_defined_by_two_host_check_modules():
     modules = judge.JUDGES.values()
     checks = [check.id for module in modules for check in module.CHECKS]
     thresholds = [name for module in modules for name in getattr(module, "THRESHOLDS", {})]

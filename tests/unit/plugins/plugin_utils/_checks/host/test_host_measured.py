@@ -79,7 +79,7 @@ def test_real_hostname_measurement_is_accepted_unchanged() -> None:
     assert hosts is given["hosts"]
 
 
-def test_text_from_a_host_never_enters_a_fix() -> None:
+def test_untrusted_text_from_a_host_never_appears_in_a_suggested_fix() -> None:
     taken = measured.sudo(
         {
             "finding": {
@@ -126,7 +126,7 @@ def test_text_from_a_host_never_enters_a_fix() -> None:
         runs(reason=None), runs(with_tty="owned"), runs(asked=None), runs(status="prompt_unknown", reason=None),
     ],
 )  # fmt: skip
-def test_malformed_measurement_is_rejected(given: Any) -> None:
+def test_malformed_sudo_or_hostname_measurement_is_rejected(given: Any) -> None:
     with pytest.raises(measured.MeasuredError):
         measured.sudo(given)
     with pytest.raises(measured.MeasuredError):
@@ -146,7 +146,7 @@ def test_unknown_sudo_prompt_is_quoted_sanitised_and_truncated() -> None:
     assert "curl" not in problem["fix"]
 
 
-def test_long_lists_from_a_host_are_truncated() -> None:
+def test_sudo_timings_and_group_lists_from_a_host_are_truncated_to_100_entries() -> None:
     taken = measured.sudo(
         {**runs(seconds=[1.0] * 10**5), "login": login(groups=["g"] * 10**5)["login"]}
     )

@@ -48,7 +48,9 @@ def findings(tmp_path):
         ({USER: "hostname: vm100"}, "sets the hostname vm100"),
     ],
 )
-def test_the_printed_command_clears_the_warning(findings, tmp_path, files, message):
+def test_suggested_command_stops_cloud_init_from_overwriting_etc_hosts_or_the_hostname(
+    findings, tmp_path, files, message
+):
     (problem,) = findings(files)
     assert (problem["id"], problem["severity"]) == ("cloud_init_overwrites", "warn")
     assert message in problem["message"]
@@ -71,11 +73,13 @@ def test_the_printed_command_clears_the_warning(findings, tmp_path, files, messa
         {USER: MANAGE, "proc/cmdline": "ro cloud-init=disabled"},
     ],
 )
-def test_harmless_configurations_pass(findings, files):
+def test_cloud_init_config_that_overwrites_neither_etc_hosts_nor_the_hostname_passes(
+    findings, files
+):
     assert findings(files) == []
 
 
-def test_a_drop_in_cannot_override_user_data(findings):
+def test_fix_asks_to_edit_the_user_data_if_it_sets_preserve_hostname_to_false(findings):
     (problem,) = findings({USER: "hostname: vm100\npreserve_hostname: false"})
     assert (
         problem["fix"]
@@ -83,5 +87,5 @@ def test_a_drop_in_cannot_override_user_data(findings):
     )
 
 
-def test_unreadable_user_data_does_not_pass(findings):
+def test_cloud_init_check_is_unknown_if_the_user_data_is_unreadable(findings):
     assert findings({f"{USER}/x": ""}) == [("cloud_init_overwrites", f"Cannot read /{USER}.")]

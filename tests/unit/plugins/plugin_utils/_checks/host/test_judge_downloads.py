@@ -84,7 +84,7 @@ def test_unsupported_architecture_makes_the_check_unknown():
     ]
 
 
-def test_only_one_url_per_public_origin_is_checked():
+def test_only_one_url_per_public_download_server_is_checked():
     assert downloads.wants(NODE) == {
         "urls": [
             {"url": CNI, "machines": BOTH},
@@ -143,7 +143,7 @@ def test_reachable_downloads_pass():
         ),
     ],
 )
-def test_checks_are_skipped_if_another_host_downloads(groups, more, reason):
+def test_download_checks_are_skipped_if_kubespray_downloads_on_another_host(groups, more, reason):
     elsewhere = host(*groups, **more)
 
     assert downloads.wants(elsewhere) == NOTHING
@@ -154,11 +154,11 @@ def test_checks_are_skipped_if_another_host_downloads(groups, more, reason):
     ]
 
 
-def test_download_run_once_is_checked_on_the_control_plane():
+def test_downloads_are_checked_on_the_control_plane_host_if_download_run_once_is_set():
     assert urls(host("kube_control_plane", "k8s_cluster", once=True), "x86_64") == [CNI, KUBELET]
 
 
-def test_unreachable_origin_is_one_finding():
+def test_several_failed_urls_on_one_unreachable_server_yield_one_finding():
     entries = [failed(ETCD, error="timed out"), failed(CNI, error="timed out")]
 
     assert list(downloads.judge(found(entries, proxies=["http://proxy:3128"]), NODE)) == [
@@ -170,7 +170,7 @@ def test_unreachable_origin_is_one_finding():
     ]
 
 
-def test_http_error_from_an_origin_blocks():
+def test_http_error_from_a_public_download_server_blocks():
     (problem,) = downloads.judge(found([failed(KUBELET, 403)]), NODE)
 
     assert problem == block(

@@ -31,11 +31,11 @@ def judged(**found):
 
 
 @pytest.mark.parametrize("p99", [4.0, 10.0])
-def test_fast_disk_passes(p99):
+def test_fsync_latency_of_up_to_10_ms_passes(p99):
     assert judged(p99_ms=p99) == []
 
 
-def test_slow_disk_warns():
+def test_fsync_latency_above_10_ms_warns():
     assert judged(p99_ms=10.01) == [
         warn(
             "etcd_disk_slow",
@@ -47,7 +47,7 @@ def test_slow_disk_warns():
     assert judged(p99_ms=200.0)[0]["severity"] == "warn"
 
 
-def test_very_slow_disk_blocks():
+def test_fsync_latency_above_200_ms_blocks():
     assert judged(p99_ms=250.5, p50_ms=90.0) == [
         block(
             "etcd_disk_slow",
@@ -58,14 +58,14 @@ def test_very_slow_disk_blocks():
     ]
 
 
-def test_warning_threshold_is_configurable():
+def test_raising_etcd_fsync_p99_ms_suppresses_the_slow_disk_warning():
     host = Host("n1", frozenset({"etcd"}), thresholds={"etcd_fsync_p99_ms": 50.0})
 
     assert list(etcd_disk.judge({**FOUND, "p99_ms": 40.0}, host)) == []
     assert etcd_disk.wants(host) == {"fsync_enough_ms": 50.0}
 
 
-def test_blocking_threshold_is_configurable():
+def test_raising_etcd_fsync_block_times_turns_a_blocking_slow_disk_into_a_warning():
     host = Host(
         "n1", frozenset({"etcd"}), thresholds={**THRESHOLDS, "etcd_fsync_block_times": 30.0}
     )
@@ -76,7 +76,7 @@ def test_blocking_threshold_is_configurable():
     assert problem["severity"] == "warn"
 
 
-def test_unmeasured_disk_is_unknown_and_a_non_member_is_skipped():
+def test_etcd_disk_check_is_unknown_if_unmeasured_and_skipped_on_hosts_without_etcd():
     assert judged(p99_ms=None, reason="/var/lib has too little free disk space") == [
         Unknown(
             "etcd_disk_slow", "The disk was not measured: /var/lib has too little free disk space."

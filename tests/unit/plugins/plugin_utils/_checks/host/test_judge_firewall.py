@@ -130,7 +130,7 @@ def lines(problem):
     return [each["line"] for each in problem["commands"]]
 
 
-def test_traffic_dropped_by_ufw_blocks_with_ufw_commands():
+def test_cluster_traffic_dropped_by_ufw_blocks_and_the_fix_lists_ufw_commands():
     (problem,) = judged(node(), iptables=ufw())
 
     assert problem["severity"] == "block"
@@ -160,14 +160,14 @@ def test_firewalld_fix_uses_the_active_zone():
 
 
 @pytest.mark.parametrize("live", ["", KUBE_PROXY + FLANNEL], ids=["new", "live"])
-def test_open_ports_are_not_enough_for_ipvs(live):
+def test_firewall_that_opens_the_ports_but_drops_pod_traffic_blocks_in_ipvs_mode(live):
     (problem,) = judged(node(), iptables=ufw(live + OPEN_PORTS))
 
     assert problem["severity"] == "block"
     assert lines(problem) == [f"ufw allow from {PODS}", f"ufw route allow from {PODS}"]
 
 
-def test_a_rule_for_pods_does_not_open_ports_to_nodes():
+def test_ports_are_still_reported_closed_if_the_firewall_allows_only_the_pod_subnet():
     (problem,) = judged(node(), iptables=ufw(FROM_PODS + FLANNEL))
 
     assert "10250/tcp" in problem["message"]
@@ -177,13 +177,15 @@ def test_a_rule_for_pods_does_not_open_ports_to_nodes():
 @pytest.mark.parametrize("mode", ["ipvs", "iptables"])
 @pytest.mark.parametrize("encapsulation", ["vxlan", "ipip", None])
 @pytest.mark.parametrize("plugin", [FLANNEL, CALICO], ids=["flannel", "calico"])
-def test_rules_of_a_healthy_node_pass(mode, encapsulation, plugin):
+def test_iptables_rules_created_by_kube_proxy_flannel_and_calico_cause_no_finding(
+    mode, encapsulation, plugin
+):
     host, own = node(proxy_mode=mode, encapsulation=encapsulation), KUBE_PROXY + plugin
     for text in (table(own), table(own, forward="DROP"), ufw(own + OPEN_PORTS + FROM_PODS)):
         assert judged(host, iptables=text) == []
 
 
-def test_no_fix_edits_the_table_of_kube_proxy():
+def test_drop_rules_in_the_nftables_table_of_kube_proxy_are_ignored():
     found = collected(node(), nftables=nft("input", name="kube-proxy"))
     assert found["closed"] == found["perhaps"] == found["pods"] == []
 
@@ -198,7 +200,9 @@ def test_no_fix_edits_the_table_of_kube_proxy():
         ({"proxy_mode": "iptables"}, {"iptables": ufw(OPEN_PORTS)}, "warn"),
     ],
 )
-def test_only_a_drop_that_the_cluster_cannot_override_blocks(network, rulesets, severity):
+def test_firewall_drop_only_warns_if_kube_proxy_or_the_cni_plugin_may_override_it(
+    network, rulesets, severity
+):
     assert [each["severity"] for each in judged(node(**network), **rulesets)] == [severity]
 
 
@@ -217,17 +221,19 @@ SADDR = {"payload": {"protocol": "ip", "field": "saddr"}}
         ({"ct": {"key": "status"}}, "dnat", True),
     ],
 )
-def test_forward_rules_are_matched_against_pod_traffic(left, right, dropped):
+def test_nftables_forward_chain_is_reported_unless_an_accept_rule_matches_pod_traffic(
+    left, right, dropped
+):
     assert bool(judged(node(), nftables=nft("forward", (left, right)))) is dropped
 
 
-def test_worker_must_forward_pod_traffic_to_the_api():
+def test_worker_that_drops_forwarded_pod_traffic_to_the_api_server_is_reported():
     text = table(f"-A FORWARD -d {PODS} -j ACCEPT\n-A FORWARD -j DROP\n")
     (problem,) = judged(node(["k8s_cluster"], proxy_mode="iptables"), iptables=text)
     assert "needs: pods to the Kubernetes API." in problem["message"]
 
 
-def test_dual_stack_checks_ip6tables_too():
+def test_traffic_dropped_by_ip6tables_is_reported_in_a_dual_stack_cluster():
     assert judged(node(**DUAL), iptables=table(), ip6tables=table()) == []
     (problem,) = judged(node(**DUAL), iptables=table(), ip6tables=table("", "DROP", "DROP"))
 
@@ -267,13 +273,13 @@ def test_fix_points_to_an_explicit_ufw_deny_rule():
     assert lines(problem)[-1] == "ufw status numbered"
 
 
-def test_one_finding_per_firewall():
+def test_ufw_and_nftables_dropping_traffic_on_one_host_yield_separate_findings():
     found = judged(node(), iptables=ufw(), nftables=nft("input"))
     assert [each["message"].split()[0] for each in found] == ["ufw", "nftables"]
 
 
 @pytest.mark.parametrize("key", ["chain", "table", "zone", "source", "port"])
-def test_text_from_the_host_never_enters_a_command(key):
+def test_untrusted_text_from_the_host_never_appears_in_a_suggested_firewall_command(key):
     found = collected(node(), nftables=nft("input"))
     for kind in ("closed", "pods"):
         found[kind] = [{**each, key: "x; reboot"} for each in found[kind]]
@@ -283,7 +289,7 @@ def test_text_from_the_host_never_enters_a_command(key):
     )
 
 
-def test_check_is_unknown_without_rules_and_skipped_without_ports():
+def test_firewall_check_is_unknown_if_rules_are_unreadable_and_skipped_if_no_port_is_needed():
     found = {"closed": None, "perhaps": None, "reason": "reading the firewall rules requires root"}
 
     assert list(firewall.judge(found, node())) == [
@@ -298,7 +304,7 @@ def test_check_is_unknown_without_rules_and_skipped_without_ports():
     assert [type(each) for each in judged(node(pods=["10.233/x"]), iptables=table())] == [Unknown]
 
 
-def test_rules_for_prepare_include_node_ports_and_pod_subnets():
+def test_firewall_rules_of_the_prepare_playbook_include_node_ports_and_pod_subnets():
     host = node(
         variables={"ip": "10.1.1.1", "kube_apiserver_node_port_range": "20000-21000"}, **DUAL
     )
@@ -319,6 +325,8 @@ def test_rules_for_prepare_include_node_ports_and_pod_subnets():
         (Host("n1", frozenset()), [], [], "Kubespray, which is not installed"),
     ],
 )
-def test_prepare_rejects_bad_input(host, sources, ports, error):
+def test_invalid_ports_sources_or_pod_subnets_for_the_prepare_playbook_firewall_are_rejected(
+    host, sources, ports, error
+):
     with pytest.raises(FirewallError, match=error):
         rules(host, sources, ports)

@@ -33,7 +33,7 @@ def judged(host=HOST, **found):
     return result
 
 
-def test_only_required_modules_are_requested():
+def test_only_required_kernel_modules_are_looked_up_on_the_host():
     assert kernel.wants(HOST)["modules"] == ["br_netfilter", "ip_vs", "ip_vs_rr", "configs"]
     assert kernel.wants(Host("n1", frozenset())) == {"modules": [], "options": []}
 
@@ -57,7 +57,7 @@ def test_missing_module_blocks():
     ]
 
 
-def test_modules_removed_by_a_kernel_upgrade_need_a_reboot():
+def test_missing_module_directory_for_the_running_kernel_blocks_and_suggests_a_reboot():
     assert judged(tree=False).problems == [
         block(
             "kernel_module_missing",
@@ -82,12 +82,14 @@ def test_modules_removed_by_a_kernel_upgrade_need_a_reboot():
         ),
     ],
 )
-def test_modules_are_unknown_in_a_container_or_a_monolithic_kernel(found, reason):
+def test_kernel_module_check_is_unknown_in_a_container_or_without_loadable_module_support(
+    found, reason
+):
     assert judged(**found).unknown == [("kernel_module_missing", reason)]
 
 
 @pytest.mark.parametrize("settings", [{}, {"kernel": None}, {"kernel": {"modules": None}}])
-def test_modules_are_unknown_without_kubespray_settings(settings):
+def test_kernel_module_check_is_unknown_without_kubespray_settings(settings):
     host = Host("n1", frozenset(), settings=settings)
 
     assert judged(host).unknown == [
@@ -126,7 +128,7 @@ def test_kernel_options_of_the_network_plugin_are_checked():
     assert "CONFIG_BPF_SYSCALL (cilium)" in problem["message"]
 
 
-def test_options_are_unknown_without_a_config_and_skipped_on_etcd_hosts():
+def test_kernel_option_check_is_unknown_without_a_config_and_skipped_on_etcd_only_hosts():
     assert judged(modules=ALL, config=None).unknown == [
         (
             "kernel_option_missing",
@@ -163,7 +165,7 @@ def test_missing_option_that_kubeadm_requires_blocks():
         assert problem["severity"] == "warn"
 
 
-def test_missing_kernel_config_blocks_a_fresh_host():
+def test_missing_kernel_config_file_blocks_only_a_host_that_has_not_joined_yet():
     assert judged(FRESH, modules=ALL, config=None).problems == [
         block(
             "kernel_option_missing",

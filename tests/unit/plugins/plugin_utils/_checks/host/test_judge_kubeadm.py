@@ -50,7 +50,7 @@ def judged(found=None, groups=PLANE, ignored=(), **settings):
     return result
 
 
-def test_collector_request_has_the_configured_directories():
+def test_kubeadm_state_is_looked_up_in_the_configured_bin_config_and_cert_directories():
     assert kubeadm.wants(Host("n1", PLANE, settings=SETTINGS)) == {
         "bin_dir": "/usr/local/bin",
         "kube_config_dir": "/etc/kubernetes",
@@ -60,7 +60,7 @@ def test_collector_request_has_the_configured_directories():
     assert set(kubeadm.wants(Host("n1", PLANE)).values()) == {None}
 
 
-def test_fresh_host_passes():
+def test_host_on_which_kubeadm_never_ran_has_no_problems():
     plane = judged()
     assert plane.passed == [name for name in ALL if name != "kubeadm_join_unfinished"]
     assert plane.skipped == [
@@ -96,7 +96,7 @@ def test_checks_are_skipped_on_an_etcd_only_host():
 
 
 @pytest.mark.parametrize("initialized", [True, None])
-def test_run_interrupted_before_the_network_plugin_warns(initialized):
+def test_deployment_interrupted_before_installing_the_network_plugin_warns(initialized):
     assert judged({**UNFINISHED, "initialized": initialized}).problems == [
         warn(
             "network_plugin_unfinished",
@@ -153,7 +153,9 @@ def test_run_interrupted_during_kubeadm_join_blocks(groups, found, left):
         (NODE, {"joining": True, "ca": True}, ["all"]),
     ],
 )
-def test_harmless_or_ignored_join_leftovers_pass(groups, found, ignored):
+def test_files_left_by_kubeadm_join_pass_if_they_would_not_prevent_joining_again(
+    groups, found, ignored
+):
     assert judged(found, groups, ignored).problems == []
 
 
@@ -194,7 +196,7 @@ def test_ip_forwarding_that_cannot_be_enabled_blocks():
     assert forwards(ipv4=OFF, ignored=["filecontent--proc-sys-net-ipv4-ip_forward"]) == []
 
 
-def test_missing_binaries_block():
+def test_missing_binary_that_kubeadm_requires_blocks_unless_its_preflight_error_is_ignored():
     assert judged({"missing": ["losetup", "cp"]}).problems == [
         block(
             "kubeadm_program_missing",
@@ -233,7 +235,7 @@ def test_missing_cgroup_controllers_block():
         (2, "cpuset", True, False),
     ],
 )
-def test_required_controllers_depend_on_cgroup_version_and_kubeadm(
+def test_required_cgroup_controllers_depend_on_the_cgroup_version_and_on_systemverification(
     version, missing, with_kubeadm, without_kubeadm
 ):
     found = {
@@ -257,7 +259,7 @@ def test_checks_are_unknown_without_root_or_settings():
     }
 
 
-def test_reset_command_uses_custom_directories():
+def test_suggested_kubeadm_reset_command_uses_the_configured_directories():
     settings = {"bin": "/opt/my bin", "config": "/srv/k"}
     own = {"kubeadm": {"ignored": [], "cert_dir": None}, "directories": settings}
     (problem,) = judged({"joining": True}, NODE, **own).problems
@@ -266,7 +268,9 @@ def test_reset_command_uses_custom_directories():
 
 
 @pytest.mark.parametrize(("deployment", "kept"), [("host", True), ("kubeadm", False)])
-def test_reset_command_keeps_an_etcd_member_not_managed_by_kubeadm(deployment, kept):
+def test_suggested_kubeadm_reset_skips_etcd_member_removal_unless_kubeadm_manages_etcd(
+    deployment, kept
+):
     found = {**UNFINISHED, "initialized": False}
     (problem,) = judged(found, etcd={"deployment": deployment}).problems
     assert (KEEP in problem["fix"]) == kept
@@ -298,7 +302,9 @@ def test_half_joined_host_blocks_if_kubesprays_reset_would_wipe_etcd():
         (HALF_JOINED, PLANE, {"etcd": {"deployment": "kubeadm"}}),
     ],
 )
-def test_join_check_is_skipped_if_kubesprays_reset_is_safe(found, groups, settings):
+def test_unfinished_join_check_is_skipped_if_a_reset_by_kubespray_would_not_wipe_etcd(
+    found, groups, settings
+):
     result = judged(found, groups, kube_version="1.35.4", **settings)
     assert result.problems == []
     assert "kubeadm_join_unfinished" in [each.id for each in result.skipped]

@@ -59,13 +59,13 @@ def test_one_unresponsive_name_server_warns():
     ]
 
 
-def test_a_working_server_does_not_pass_if_glibc_never_asks_it():
+def test_resolv_conf_with_zero_attempts_warns_even_if_the_name_server_responds():
     (problem,) = names.judge({"servers": [server("10.0.0.1")], "no_attempts": True}, HOST)
     assert (problem["id"], problem["severity"]) == ("name_server_silent", "warn")
     assert "attempts option in /etc/resolv.conf" in problem["message"]
 
 
-def test_all_name_servers_unresponsive_is_reported():
+def test_warning_states_that_every_lookup_fails_if_no_name_server_responds():
     problem, unknown = judged(server("10.0.0.1", None, "Connection refused"))
 
     assert problem["message"] == (
@@ -75,8 +75,8 @@ def test_all_name_servers_unresponsive_is_reported():
     assert unknown == Unknown("name_server_slow", "No name server answered.")
 
 
-def test_fix_does_not_suggest_replacing_the_cluster_dns():
-    """A deployed host lists the cluster DNS in resolv.conf, but it responds only once the cluster is up."""
+def test_fix_for_an_unresponsive_cluster_dns_suggests_verify_instead_of_another_name_server():
+    """A deployed host lists the cluster DNS in resolv.conf, but that server responds only once the cluster is up."""
     host = Host(
         "n1",
         frozenset(),

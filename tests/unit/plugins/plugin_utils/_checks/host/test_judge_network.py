@@ -44,7 +44,7 @@ def judged(found=None, **variables):
         {"ip": "10.0.0.5", "access_ip": "203.0.113.9", "ansible_host": "203.0.113.9"},
     ],
 )
-def test_assigned_addresses_pass(variables):
+def test_ip_and_ip6_variables_pass_if_their_addresses_are_assigned_to_an_interface(variables):
     assert judged(**variables) == []
 
 
@@ -67,7 +67,7 @@ def test_host_without_any_address_is_reported():
     )
 
 
-def test_checks_are_skipped_without_ip_and_unknown_without_data():
+def test_address_check_is_skipped_if_ip_is_unset_and_unknown_if_the_address_list_is_missing():
     assert judged() == [
         Skipped("ip_not_on_interface", "The inventory sets neither ip nor ip6 for this host.")
     ]
@@ -90,7 +90,7 @@ def test_checks_are_skipped_without_ip_and_unknown_without_data():
     ]
 
 
-def test_missing_default_route_warns_with_ip_and_blocks_without():
+def test_missing_default_route_warns_if_the_ip_variable_is_set_and_blocks_otherwise():
     assert judged({"default": None}, ip="10.0.0.5") == [
         warn(
             "default_route_missing",
@@ -142,7 +142,7 @@ def test_same_network_on_two_interfaces_warns(address, network):
     ]
 
 
-def test_host_addresses_and_different_networks_are_not_duplicates():
+def test_single_address_prefixes_and_distinct_subnets_on_a_second_interface_do_not_warn():
     assert with_second("10.0.0.9/32", "10.0.0.129/25", "fd00::9/128") == []
     assert with_second("10.0.1.9/24", complete=False) == [
         Unknown("network_on_two_interfaces", "The host has more addresses than the check can read.")

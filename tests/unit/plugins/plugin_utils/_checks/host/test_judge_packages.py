@@ -45,7 +45,7 @@ def test_running_package_installation_warns():
     ]
 
 
-def test_lock_holder_with_missing_details_is_described():
+def test_apt_lock_warning_describes_the_holder_even_if_its_pid_or_age_is_unknown():
     hidden = {"pid": None, "process": None, "seconds": None, "what": "/var/lib/dpkg/lock"}
     ended = {**APT, "seconds": None}
 

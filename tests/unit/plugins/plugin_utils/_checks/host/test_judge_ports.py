@@ -61,7 +61,7 @@ def test_worker_only_port_is_ignored_on_the_control_plane():
     assert list(ports.judge(found, both)) == []
 
 
-def test_collector_request_lists_the_ports_of_the_hosts_groups():
+def test_only_ports_needed_by_the_inventory_groups_of_the_host_are_checked():
     assert ports.wants(Host("n1", CONTROL_PLANE, settings=SETTINGS)) == {
         "ports": [
             {"protocol": "tcp", "port": 6443},
@@ -95,7 +95,7 @@ def test_port_used_by_a_service_blocks():
     ]
 
 
-def test_fix_names_a_non_service_process_and_omits_unsafe_names():
+def test_fix_names_the_process_on_the_port_and_replaces_unsafe_names_with_a_placeholder():
     (problem,) = judged(taken(10257, "python3", 300, "session-2.scope"))
     assert problem["message"].startswith(
         "Port 10257/tcp is in use on 0.0.0.0 by python3 (pid 300, session-2.scope);"
@@ -111,7 +111,7 @@ def test_fix_names_a_non_service_process_and_omits_unsafe_names():
     assert problem["message"].startswith("Port 4789/udp is in use on 0.0.0.0 by openvpn (pid 9);")
 
 
-def test_port_used_by_an_invisible_process_blocks():
+def test_port_used_by_a_process_that_even_root_cannot_see_blocks():
     assert judged(taken(6443)) == [
         block(
             "port_taken",
@@ -125,7 +125,7 @@ def test_port_used_by_an_invisible_process_blocks():
     ]
 
 
-def test_ipv4_and_ipv6_listeners_are_one_finding():
+def test_process_listening_on_both_ipv4_and_ipv6_yields_one_finding():
     assert (
         len(judged(taken(6443, "k3s-server", 9), taken(6443, "k3s-server", 9, address="::"))) == 1
     )
@@ -147,12 +147,12 @@ def test_ports_used_by_the_existing_cluster_are_not_a_problem():
     ]
 
 
-def test_foreign_process_is_reported_on_an_existing_cluster():
+def test_unrelated_process_on_a_required_port_is_reported_even_if_kubernetes_already_runs():
     (problem,) = judged(taken(6443, "kube-apiserver", 7), taken(10257, "haproxy", 8))
     assert problem["message"].startswith("Port 10257/tcp is in use")
 
 
-def test_port_owner_is_unknown_without_root():
+def test_port_check_is_unknown_if_identifying_the_listening_process_requires_root():
     assert judged(taken(6443), taken(6443, address="::"), root=False) == [
         Unknown(
             "port_taken",

@@ -43,7 +43,7 @@ def test_fresh_host_passes():
     assert judged(units=["containerd.service"]) == []
 
 
-def test_finding_nothing_without_root_is_unknown():
+def test_leftover_check_is_unknown_if_nothing_was_found_without_root_privileges():
     assert judged(root=False) == [
         Unknown(
             "remains_of_cluster",
@@ -55,7 +55,7 @@ def test_finding_nothing_without_root_is_unknown():
     ]
 
 
-def test_collector_request_has_the_etcd_data_directory():
+def test_leftover_etcd_data_is_looked_up_in_the_configured_etcd_data_directory():
     directories = {"etcd": "/srv/etcd"}
     host = Host("n1", frozenset(), settings={"directories": directories})
 
@@ -124,7 +124,7 @@ def test_leftovers_of_an_earlier_cluster_warn():
     ]
 
 
-def test_both_kinds_of_leftovers_are_reported_separately():
+def test_leftovers_of_k0s_and_of_a_kubeadm_cluster_are_reported_separately():
     found = judged(["/var/lib/k0s", "/etc/kubernetes/pki/ca.crt"])
 
     assert [problem["message"].split()[0] for problem in found] == ["k0s", "Neither"]
@@ -151,7 +151,7 @@ def test_running_etcd_member_without_kubelet_is_not_a_leftover():
     ]
 
 
-def test_kubelet_with_another_node_name_warns():
+def test_kubelet_whose_node_name_differs_from_the_inventory_name_warns():
     assert judged(OF_KUBESPRAY, ["kubelet.service"], "old-7") == [
         warn(
             "remains_of_cluster",
@@ -164,7 +164,7 @@ def test_kubelet_with_another_node_name_warns():
     assert problem["fix"].endswith("or first remove the node NAME.")
 
 
-def test_node_of_a_plain_kubeadm_cluster_blocks():
+def test_node_of_a_kubeadm_cluster_that_kubespray_did_not_deploy_blocks():
     paths = ["/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.crt", "/var/lib/kubelet/pki"]
 
     assert judged(paths, ["kubelet.service"]) == [

@@ -40,7 +40,7 @@ def judged(settings=None, **found):
         ({"selinux_state": "enforcing", "container_manager": "crio"}, {"selinux": "enforcing", "family": ALMA}),
     ],
 )  # fmt: skip
-def test_compatible_selinux_modes_pass(settings, found):
+def test_selinux_passes_if_permissive_or_if_kubespray_handles_enforcing_mode(settings, found):
     assert judged(settings, **found) == [NO_APPARMOR]
 
 
@@ -58,7 +58,7 @@ def test_enforcing_selinux_warns_if_kubespray_does_not_manage_it():
         )
 
 
-def test_selinux_kept_enforcing_warns_with_containerd():
+def test_enforcing_selinux_warns_if_containerd_enable_selinux_is_not_set():
     settings = {"selinux_state": "enforcing", "container_manager": "containerd"}
 
     assert judged(settings, selinux="enforcing", family=ALMA)[0] == warn(

@@ -118,14 +118,16 @@ def test_a_load_balancer_without_a_backend_does_not_block(reply, state, monkeypa
         ("open", True, True, []),
     ],
 )
-def test_a_load_balancer_must_exist_and_a_virtual_ip_must_not(state, virtual, ran, expected):
+def test_unreachable_api_endpoint_is_reported_unless_it_is_a_virtual_ip_yet_to_be_created(
+    state, virtual, ran, expected
+):
     found = {"state": state, "error": "reason", "virtual": virtual, "kubeadm": {"ran": ran}}
     assert [
         each[1] for each in levels(judged("api_endpoint", host_with(BALANCER), found))
     ] == expected
 
 
-def test_the_printed_command_adds_an_unresolved_name(tmp_path):
+def test_suggested_command_adds_the_unresolvable_load_balancer_name_to_etc_hosts(tmp_path):
     found = {"state": "unresolved", "error": "Name or service not known"}
     (problem,) = judged("api_endpoint", host_with(NAMED), found).problems
     subprocess.run(
@@ -134,7 +136,7 @@ def test_the_printed_command_adds_an_unresolved_name(tmp_path):
     assert (tmp_path / "hosts").read_text() == "\n192.0.2.9 api.example.com\n"
 
 
-def test_the_name_need_not_resolve_if_kubespray_writes_the_hosts_file(tmp_path):
+def test_load_balancer_is_checked_by_address_if_kubespray_adds_its_name_to_etc_hosts(tmp_path):
     write(tmp_path, "roles/kubernetes/preinstall/tasks/0090-etchosts.yml", "")
     assert host_with(NAMED, tmp_path).settings["api_endpoint"]["host"] == "192.0.2.9"
 
@@ -170,7 +172,9 @@ UBUNTU = system("ubuntu", "24.04")
         ("disable_host_nameservers: true, nameservers: [192.0.2.53]", {}, {ETC: "127.0.0.1"}, []),
     ],
 )
-def test_resolv_conf_used_by_the_cluster_is_validated(text, facts, files, expected, tmp_path):
+def test_resolv_conf_for_pods_is_reported_if_missing_or_without_a_usable_upstream_server(
+    text, facts, files, expected, tmp_path
+):
     write(tmp_path, "roles/kubernetes/node/vars/ubuntu-24.yml", f"kube_resolv_conf: {RESOLVED}")
     for name, servers in files.items():
         write(tmp_path, name, "".join(f"nameserver {each}\n" for each in servers.split()))
@@ -181,7 +185,7 @@ def test_resolv_conf_used_by_the_cluster_is_validated(text, facts, files, expect
     assert levels(judged("cluster_dns", host, {**found, **facts})) == expected
 
 
-def test_an_extra_variable_overrides_the_file_of_the_operating_system(tmp_path):
+def test_kube_resolv_conf_as_an_extra_variable_overrides_the_os_specific_kubespray_value(tmp_path):
     write(tmp_path, "roles/kubernetes/node/vars/ubuntu-24.yml", f"kube_resolv_conf: {RESOLVED}")
     host = host_with(f"kube_resolv_conf: {ETC}", tmp_path, ["kube_resolv_conf"])
     found = {**UBUNTU, "files": {ETC: ["192.0.2.53"]}, "servers": []}
@@ -319,7 +323,9 @@ CACHE = "enable_nodelocaldns: true, nodelocaldns_ip: 169.254.25.10"
         (CACHE, "127.0.0.53", 53, []),
     ],
 )
-def test_a_port_is_taken_only_on_the_same_address(text, address, port, expected):
+def test_listener_on_a_required_port_blocks_only_if_it_conflicts_with_the_bind_or_kubeadm(
+    text, address, port, expected
+):
     taken = {
         "protocol": "tcp",
         "port": port,
@@ -333,7 +339,7 @@ def test_a_port_is_taken_only_on_the_same_address(text, address, port, expected)
     ] == expected
 
 
-def test_a_listener_beside_an_installed_api_server_passes():
+def test_haproxy_on_port_6443_of_another_address_passes_once_kubeadm_has_run():
     taken = {"protocol": "tcp", "port": 6443, "address": "192.0.2.9", "process": "haproxy"}
     found = {"taken": [taken], "kubeadm": {"ran": True}}
     assert judged("ports", host_with(BOUND), found).passed == ["port_taken"]
@@ -362,7 +368,9 @@ def test_cpu_too_old_for_calico_or_old_dnf_python_blocks(tmp_path, calico, cpu, 
 
 
 @pytest.mark.parametrize(("unit", "level"), [("kubelet", "block"), ("containerd", "warn")])
-def test_the_printed_command_disables_a_drop_in(tmp_path, unit, level):
+def test_systemd_drop_in_that_overrides_execstart_is_reported_and_the_fix_command_disables_it(
+    tmp_path, unit, level
+):
     def problems():
         return judged("remains", host, PARTS["remains"].collect({}, tmp_path)).problems
 

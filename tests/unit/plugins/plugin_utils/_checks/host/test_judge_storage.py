@@ -130,7 +130,7 @@ def test_very_low_disk_space_on_two_mounts_is_one_blocking_finding():
     ]
 
 
-def test_space_and_inode_thresholds_are_configurable():
+def test_custom_disk_space_and_inode_thresholds_replace_the_defaults():
     on = host(thresholds={"containerd_free_gib": 4.0, "inodes_free_percent": 95.0})
 
     assert [problem["id"] for problem in judged({"/": {"free_mb": 5120}}, on).problems] == [
@@ -172,7 +172,7 @@ def test_read_only_mount_blocks():
     ]
 
 
-def test_mount_of_remote_tmp_is_checked():
+def test_full_or_read_only_filesystem_under_ansible_remote_tmp_is_reported():
     assert judged({"/home": {"free_mb": 0}}, home="/home").problems == [
         block(
             "disk_space_low",
@@ -204,7 +204,7 @@ def test_unwritable_remote_tmp_blocks():
     ]
 
 
-def test_blocking_threshold_is_configurable():
+def test_raising_free_block_percent_makes_low_disk_space_block():
     on = host(thresholds={"free_block_percent": 60.0})
 
     assert [problem["severity"] for problem in judged({"/": {"free_mb": 5120}}, on).problems] == [
@@ -233,7 +233,7 @@ def test_read_only_root_of_an_immutable_os_passes():
     assert list(storage.judge(found, on)) == []
 
 
-def test_fix_covers_every_affected_mount():
+def test_fix_commands_include_every_mount_that_is_read_only_noexec_or_low_on_inodes():
     result = judged({
         "/": {"read_only": True, "noexec": True, "inodes_free": 1},
         "/tmp": {"read_only": True, "inodes_free": 1},

@@ -77,7 +77,7 @@ def test_healthy_host_passes():
     ]
 
 
-def test_sles_does_not_match_kubesprays_suse():
+def test_sles_is_unsupported_even_though_kubespray_lists_suse():
     """Kubespray fails on this host with "SLES is not a known OS"."""
     found = {"os": {"id": "sles", "name": "SLES", "version": "15.6"}}
     wanted = {"distributions": ["Suse", "openSUSE Leap"], "any": False}
@@ -116,7 +116,7 @@ def test_amazon_linux_2023_blocks_if_kubespray_runs_amazon_linux_extras():
         {"locale": {**NO_GERMAN, "default_exists": True}},
     ],
 )
-def test_other_healthy_hosts_pass(found):
+def test_ubuntu_rocky_arm64_lightly_used_swap_and_an_installed_german_locale_pass(found):
     result = judged(found)
 
     assert (result.problems, result.unknown) == ([], [])
@@ -247,7 +247,7 @@ PROBLEMS = [
 
 
 @pytest.mark.parametrize(("found", "problem"), PROBLEMS, ids=[row[1]["id"] for row in PROBLEMS])
-def test_each_system_fault_has_its_message_and_fix(found, problem):
+def test_each_os_or_hardware_problem_yields_the_expected_message_and_fix(found, problem):
     assert judged(found).problems == [problem]
 
 
@@ -309,7 +309,7 @@ def test_nologin_check_is_skipped_without_systemd():
         ("6.12.48+deb13-amd64", False),
     ],
 )
-def test_kernel_version_is_compared_numerically(kernel, old):
+def test_kernel_older_than_the_required_minimum_blocks_using_numeric_comparison(kernel, old):
     settings = with_settings(kernel={"minimum": "4.9.17"})
 
     result = judged({"kernel": kernel}, settings)
@@ -367,7 +367,9 @@ def test_minimum_cpus_depend_on_the_hosts_groups():
         ),
     ],
 )
-def test_settings_that_allow_a_condition_skip_its_check(settings, check, reason):
+def test_os_and_swap_checks_are_skipped_if_kubespray_variables_lift_the_requirement(
+    settings, check, reason
+):
     found = {
         "os": {"id": "alpine", "name": "Alpine", "version": None},
         "swap": [{"name": "a", "used_mb": 10**6}],
@@ -431,7 +433,7 @@ def test_cgroup_check_is_skipped_on_an_etcd_only_host():
     )
 
 
-def test_kubeadm_minimums_respect_ignored_errors_and_joined_hosts():
+def test_kubeadm_cpu_and_memory_minimums_are_relaxed_if_ignored_or_the_host_has_joined():
     little = {"memory_mb": {"total": 1600, "available": 1000}, "cpus": 1}
 
     assert [each["id"] for each in judged(little).problems] == ["memory_low", "cpu_low"]
@@ -440,7 +442,7 @@ def test_kubeadm_minimums_respect_ignored_errors_and_joined_hosts():
     assert few["id"] == "cpu_low"
 
 
-def test_custom_cpu_threshold_is_independent_of_kubeadms_minimum():
+def test_control_plane_cpus_threshold_can_raise_but_not_lower_the_kubeadm_minimum():
     def fixes(settings, **thresholds):
         problems = judged({"cpus": 1}, settings, thresholds=thresholds).problems
         return [

@@ -77,7 +77,7 @@ def of_files(root, files, joined=False, **variables):
         (f"# {STALE} = 1\n-{STALE}=1\nnet.ipv4.conf.*.x=1\nno setting\n{FORWARD}=0", {}, []),
     ],
 )
-def test_an_unknown_key_blocks_only_if_the_reload_is_certain(
+def test_unknown_sysctl_key_blocks_only_if_kubespray_is_certain_to_reload_the_file(
     tmp_path, content, options, severities
 ):
     assert levels(of_files(tmp_path, {FILE: content}, **options)) == [
@@ -95,7 +95,9 @@ def test_an_unknown_key_blocks_only_if_the_reload_is_certain(
         ({"etc/sysctl.d/60-cloud.conf": 0, FILE: 0, "etc/sysctl.d/local.conf.old": 0}, False),
     ],
 )
-def test_only_the_last_file_at_boot_overrides_a_setting(tmp_path, files, overridden):
+def test_sysctl_is_reported_as_overridden_only_if_the_last_file_loaded_at_boot_changes_it(
+    tmp_path, files, overridden
+):
     result = of_files(tmp_path, {name: f"{FORWARD} = {value}" for name, value in files.items()})
     assert levels(result) == [("sysctl_overridden", "warn")] * overridden
 
@@ -107,7 +109,7 @@ def test_symlink_name_determines_the_load_order_of_a_sysctl_file(tmp_path):
     assert not of_files(tmp_path, files, sysctl_file_path="/etc/sysctl.conf").problems
 
 
-def test_fix_comments_out_only_unknown_keys_and_quotes_them_safely(tmp_path):
+def test_fix_command_comments_out_only_unknown_sysctl_keys_and_quotes_them_for_the_shell(tmp_path):
     kept = f"{FORWARD} = 0\n"
     result = of_files(tmp_path, {FILE: f"{kept} {STALE} = 1\nx/$(touch y)'/e;=1\n"})
     (command,) = result.problems[0]["commands"]
@@ -118,7 +120,7 @@ def test_fix_comments_out_only_unknown_keys_and_quotes_them_safely(tmp_path):
 
 
 @needs_kubespray
-def test_the_settings_are_read_from_kubesprays_tasks():
+def test_expected_sysctl_values_are_read_from_the_tasks_of_the_installed_kubespray():
     def read(**inventory):
         found = kernel.read(ROOT, host_values(ROOT, inventory), None, None)["sysctl"]
         assert (found["file"], found["ignore_unknown"]) == (f"/{FILE}", False)
@@ -141,7 +143,9 @@ def test_the_settings_are_read_from_kubesprays_tasks():
 
 
 @pytest.mark.skipif(not shutil.which("apt-get"), reason="apt is not installed.")
-def test_real_apt_conflict_is_reported_without_repository_secrets(tmp_path, monkeypatch):
+def test_apt_signed_by_conflict_is_reported_without_the_repository_credentials(
+    tmp_path, monkeypatch
+):
     url = "https://user:password@repo.invalid/token"
     (tmp_path / "a.list").write_text(
         "".join(f"deb [signed-by=/{key}] {url} s main\n" for key in "ab")
@@ -187,7 +191,9 @@ def test_missing_or_old_python_for_the_apt_module_is_reported(found, severities)
         ("amzn", "2", "skipped"),
     ],
 )
-def test_os_release_is_compared_with_kubesprays_readme(tmp_path, name, version, outcome):
+def test_os_release_that_the_kubespray_readme_does_not_list_is_reported(
+    tmp_path, name, version, outcome
+):
     (tmp_path / "README.md").write_text(README)
     host = Host("n1", WORKER, settings={"os": {"releases": releases.read(tmp_path)}})
     checks = [each for each in JUDGES["system"].CHECKS if each.id == "os_release_unlisted"]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every rule finds a fault, and a fix that sets a variable removes it."""
+"""Tests that every rule detects an invalid setting, and that applying its suggested value clears the finding."""
 
 from __future__ import annotations
 
@@ -219,7 +219,7 @@ def values(text="", **more):
 
 
 @pytest.mark.parametrize(("text", "expected"), ROWS)
-def test_each_fault_has_one_finding_and_the_suggested_setting_fixes_it(text, expected):
+def test_each_invalid_setting_yields_one_finding_that_the_suggested_value_clears(text, expected):
     (problem,) = evaluate.judge(values(text)).problems
     assert (problem["id"], problem["severity"]) == expected
     if assignment := re.match(r"Set (\w+: .+?)\.(?: |$)", problem["fix"]):
@@ -241,18 +241,18 @@ def test_valid_settings_pass(text):
 
 @needs_kubespray
 @pytest.mark.parametrize("text", ["", VIP, CILIUM, "kube_network_plugin: kube-ovn"])
-def test_valid_settings_pass_with_the_real_defaults(text):
+def test_valid_settings_pass_with_the_defaults_of_the_installed_kubespray(text):
     assert evaluate.judge(host_values(ROOT, yaml.safe_load(f"{{{text}}}"))).problems == []
 
 
 @needs_kubespray
-def test_the_local_proxy_port_blocks_with_the_real_defaults():
+def test_custom_local_api_proxy_port_with_cilium_is_reported_with_real_kubespray_defaults():
     given = yaml.safe_load(f"{{{CILIUM}, loadbalancer_apiserver_port: 8443}}")
     (problem,) = evaluate.judge(host_values(ROOT, given)).problems
     assert "localhost:8443" in problem["message"]
 
 
-def test_a_message_shows_the_value_unless_it_may_be_secret():
+def test_finding_shows_the_invalid_value_unless_it_may_contain_a_secret():
     text = "bin_dir: bin, kube_webhook_token_auth: true, kube_webhook_token_auth_url: 'me:hunter2@example.com'"
     first, second = evaluate.judge(values(text)).problems
     assert first == block(
@@ -263,7 +263,7 @@ def test_a_message_shows_the_value_unless_it_may_be_secret():
     assert "hunter2" not in str(second)
 
 
-def test_a_value_that_needs_facts_is_unknown():
+def test_checks_are_unknown_if_a_variable_depends_on_ungathered_facts():
     judged = evaluate.judge(
         values(VIP, kube_vip_address=trusted("{{ ansible_eth9.ipv4.address }}"))
     )

@@ -75,7 +75,7 @@ def found(
 
 
 @pytest.mark.parametrize("pods", ["10.233.64.1/18", "10.233.64.0/33", "{{ pods }}"])
-def test_invalid_pod_network_makes_the_comparison_unknown(pods: str) -> None:
+def test_invalid_pod_subnet_in_the_inventory_makes_the_drift_check_unknown(pods: str) -> None:
     settings = {**SETTINGS, "network": {**NETWORK, "pods": [pods]}}
     whole = kept.check(GROUPS, ADDRESSES, settings, LIVE, None)["cluster"]
     assert [each["id"] for each in whole["unknown"]] == ["cluster_setting_changed"]
@@ -130,7 +130,7 @@ def test_changed_etcd_members_are_detected_without_a_state_file() -> None:
     [(["n1", "n3", "n4"], []), (["n1", "n4", "n3"], ["cluster_member_moved"]), (["n1", "n2", "n3"], [])],
     ids=["as planned", "in another order", "as it was"],
 )  # fmt: skip
-def test_only_planned_membership_changes_are_accepted(
+def test_etcd_or_control_plane_group_change_is_accepted_only_if_it_matches_the_plan(
     tmp_path: Path, etcd: list[str], finds: list[str]
 ) -> None:
     write(tmp_path)
@@ -159,7 +159,9 @@ def test_etcd_members_are_not_compared_if_the_inventory_has_no_ip(tmp_path: Path
         ("flannel", ["10-calico.conflist", "10-flannel.conflist"]),
     ],
 )
-def test_ambiguous_cni_files_are_not_a_plugin_change(wanted: str, files: list[str]) -> None:
+def test_custom_cni_or_config_files_of_two_plugins_are_not_reported_as_a_plugin_change(
+    wanted: str, files: list[str]
+) -> None:
     states = {**LIVE, "n1": {**RUNS, "networks": files}}
     assert found(settings={"network": {**NETWORK, "plugin": wanted}}, states=states) == []
 
@@ -240,7 +242,9 @@ def test_removing_a_control_plane_host_from_the_inventory_blocks(tmp_path: Path)
     assert moved["id"] == "cluster_member_moved"
 
 
-def test_fix_restores_a_removed_control_plane_host_at_its_position(tmp_path: Path) -> None:
+def test_fix_suggests_restoring_a_removed_control_plane_host_at_its_original_position(
+    tmp_path: Path,
+) -> None:
     """Appending the host would change the order, which is reported too."""
     three = {**GROUPS, "kube_control_plane": ["n1", "n4", "n2"]}
     addresses = {name: each["ip"] for name, each in ADDRESSES.items()}
@@ -283,7 +287,9 @@ def test_changing_an_immutable_cluster_setting_blocks(
     ]
 
 
-def test_different_kubernetes_and_kubespray_versions_block(tmp_path: Path) -> None:
+def test_kubernetes_or_kubespray_version_that_differs_from_the_deployed_one_blocks(
+    tmp_path: Path,
+) -> None:
     write(tmp_path, kubespray="2.30.0")
     older = {**RUNS, "control_plane": {**CONTROL_PLANE, "version": "1.34.3"}}
     assert found(states={**LIVE, "n1": older}, folder=tmp_path) == [
@@ -320,7 +326,9 @@ def test_different_kubernetes_and_kubespray_versions_block(tmp_path: Path) -> No
     ]
 
 
-def test_fix_suggests_upgrade_cluster_without_a_state_file() -> None:
+def test_version_mismatch_fix_suggests_the_upgrade_cluster_playbook_if_no_state_file_exists() -> (
+    None
+):
     older = {**RUNS, "control_plane": {**CONTROL_PLANE, "version": "1.34.3"}}
     (problem,) = found(states={**LIVE, "n1": older})
     assert problem["fix"].endswith(
@@ -329,7 +337,9 @@ def test_fix_suggests_upgrade_cluster_without_a_state_file() -> None:
     )
 
 
-def test_outdated_state_file_after_an_upgrade_passes(tmp_path: Path) -> None:
+def test_old_versions_in_the_state_file_pass_if_the_live_cluster_is_already_upgraded(
+    tmp_path: Path,
+) -> None:
     write(tmp_path, kubernetes="1.34.3", kubespray="2.30.0")
     assert found(folder=tmp_path) == []
 
@@ -349,7 +359,7 @@ def test_checks_are_unknown_without_settings_or_a_readable_state_file(tmp_path: 
     assert (problem["id"], problem["severity"]) == ("state_unreadable", "block")
 
 
-def test_template_from_a_host_never_enters_a_message_or_fix() -> None:
+def test_jinja_template_returned_by_a_host_never_appears_in_a_message_or_fix() -> None:
     template = "{{ lookup('pipe', 'evil') }}"
     hostile = {"version": template, "cluster_name": template, "etcd": [f"https://{template}:2379"]}
     said = found(states={**LIVE, "n1": {**RUNS, "control_plane": {**CONTROL_PLANE, **hostile}}})
