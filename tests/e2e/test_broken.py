@@ -17,7 +17,8 @@ from _shared import three
 pytestmark = pytest.mark.first_day
 
 # Faults that do not hide each other or block each other's fixes are injected together, which saves half an hour. Each
-# must still be reported by its own check at its own place. Faults on one line alternate between the two workers.
+# must still be reported by its expected check, at its expected location. Faults on one line alternate between the two
+# workers.
 TOGETHER = (
     "forwarding_dropped kubelet_port_dropped disabled_at_boot cloud_taint_left",
     "large_vxlan_dropped node_ports_dropped aggregated_api_gone replicaset_controller_unbound",
@@ -69,14 +70,16 @@ def healed(broken: Broken, request: pytest.FixtureRequest) -> Iterator[Sequence[
     broken.heal(request.param)
 
 
-def test_healthy_cluster_has_no_findings(broken: Broken) -> None:
+def test_verify_reports_no_problems_on_a_healthy_cluster(broken: Broken) -> None:
     broken.is_whole("whole")
 
 
 @pytest.mark.parametrize(
     "healed", made_at_once(), indirect=True, ids=lambda faults: "+".join(each.name for each in faults)
 )  # fmt: skip
-def test_faults_are_reported_and_their_fixes_work(broken: Broken, healed: Sequence[Fault]) -> None:
+def test_verify_reports_injected_faults_and_its_suggested_fixes_repair_them(
+    broken: Broken, healed: Sequence[Fault]
+) -> None:
     broken.is_whole()
     broken.inject(healed)
 

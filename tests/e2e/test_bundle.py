@@ -89,7 +89,7 @@ def bundle(
                     )  # fmt: skip
 
 
-def test_registry_rejects_pushes(bundle: Bundle) -> None:
+def test_bundle_registry_rejects_image_pushes(bundle: Bundle) -> None:
     image = next(iter(bundle.manifest()["images"].values()))
     done = subprocess.run(
         [

@@ -46,7 +46,7 @@ def cluster(output, place, tmp_path_factory):
     return made
 
 
-def test_the_hosts_are_fixed_and_the_nodes_are_ready(cluster):
+def test_demo_repairs_the_misconfigured_hosts_and_all_nodes_become_ready(cluster):
     assert_hosts(cluster)
     assert_ready(cluster)
 
@@ -55,7 +55,7 @@ def test_pods_reach_each_other_by_address_and_by_service_name(cluster):
     assert_web(cluster)
 
 
-def test_the_output_ends_with_the_nodes_and_a_private_kubeconfig(output):
+def test_demo_output_ends_with_the_node_list_and_the_path_of_a_mode_0600_kubeconfig(output):
     assert "VERIFY: 3 of 3 hosts without findings." in output
     result = output.rpartition("=== Result")[2]
     assert sorted(re.findall(r"^(\S+) +Ready ", result, re.M)) == sorted(demo.MISTAKES)
@@ -64,7 +64,7 @@ def test_the_output_ends_with_the_nodes_and_a_private_kubeconfig(output):
     assert kubeconfig.stat().st_mode & 0o777 == 0o600
 
 
-def test_restore_returns_to_the_snapshot_taken_after_a_change(cluster):
+def test_restoring_the_latest_snapshot_returns_to_the_state_after_the_last_apply(cluster):
     well(cluster.run(*ADOPT))
     change(cluster, node_labels={"rack": "one"})
     kubectl(cluster, "label nodes --all rack-")

@@ -36,13 +36,13 @@ def commands() -> list[list[str]]:
 
 
 @pytest.mark.parametrize("where", PLACES, ids=lambda where: where.name)
-def test_deployment_is_interrupted(
+def test_deployment_continues_to_the_next_interruption_point_and_is_killed_there(
     cluster: LabCluster, commands: list[list[str]], where: Place
 ) -> None:
     commands.append(interrupt(cluster, where, commands[-1]))
 
 
-def test_printed_resume_command_ends_with_ready_nodes(
+def test_printed_resume_command_finishes_the_deployment_with_ready_nodes(
     cluster: LabCluster, commands: list[list[str]]
 ) -> None:
     assert_ends_ready(cluster, commands[-1])

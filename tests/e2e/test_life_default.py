@@ -65,7 +65,7 @@ def test_stage(life, stage):
     life.run(stage)
 
 
-def test_each_invariant_can_fail(life):
+def test_every_e2e_invariant_check_fails_on_a_deliberately_broken_cluster(life):
     life.go_to(STAGES[0])
     assert harness.break_everything(life.leave()) == {
         "objects", "secret", "volume", "kubeconfig", "downtime", "service", "verify", "plan",

@@ -58,7 +58,9 @@ def first(cluster: LabCluster) -> Ran:
     return cluster.run(*DEPLOY)
 
 
-def test_one_command_ends_with_ready_nodes(cluster: LabCluster, first: Ran) -> None:
+def test_deploy_with_the_next_kubespray_release_produces_ready_nodes(
+    cluster: LabCluster, first: Ran
+) -> None:
     assert "VERIFY: 2 of 2 hosts without findings." in well(first)
     assert "ansible-playbook [core 2.19." in well(cluster.run("ansible-playbook", "--version"))
     assert cluster.recorded()["versions"] == {
@@ -87,14 +89,16 @@ def outcomes(ran: Ran) -> Counter[tuple[object, ...]]:
     )  # fmt: skip
 
 
-def test_our_tasks_change_nothing_in_a_second_run(cluster: LabCluster, first: Ran) -> None:
+def test_tasks_of_this_collection_report_no_change_in_a_second_deploy(
+    cluster: LabCluster, first: Ran
+) -> None:
     again = cluster.run(*DEPLOY)
     assert "VERIFY: 2 of 2 hosts without findings." in well(again)
     assert {result.task for result in again.results if result.ours and result.changed} == set()
     assert _measured.total_off(again.output) < 0.2
 
 
-def test_worker_is_added_and_removed(cluster: LabCluster, first: Ran) -> None:
+def test_plan_and_apply_add_a_worker_and_remove_it_again(cluster: LabCluster, first: Ran) -> None:
     cluster.listed(ADDRESSES)
     assert titles(cluster) == [f"Add the worker {THIRD}"]
     applied = cluster.run(*APPLY)
@@ -109,7 +113,9 @@ def test_worker_is_added_and_removed(cluster: LabCluster, first: Ran) -> None:
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
 
 
-def test_setting_is_applied_by_a_tagged_kubespray_run(cluster: LabCluster, first: Ran) -> None:
+def test_changed_kubelet_max_pods_is_applied_by_a_kubespray_run_with_tags(
+    cluster: LabCluster, first: Ran
+) -> None:
     (cluster.directory / "group_vars/k8s_cluster/z-more.yml").write_text("kubelet_max_pods: 99\n")
     assert " --tags " in well(cluster.run(*PLAN))
     assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
@@ -117,8 +123,10 @@ def test_setting_is_applied_by_a_tagged_kubespray_run(cluster: LabCluster, first
         assert "maxPods: 99" in cluster.said(host, "sudo cat /etc/kubernetes/kubelet-config.yaml")
 
 
-def test_our_code_causes_no_deprecation_warnings(cluster: LabCluster, first: Ran) -> None:
-    """The stand-in allows non-boolean conditionals, so one in our code would show up only as such a warning."""
+def test_this_collection_causes_no_ansible_deprecation_warnings(
+    cluster: LabCluster, first: Ran
+) -> None:
+    """The stand-in for Kubespray v2.32 allows non-boolean conditionals, so ours would only cause a warning."""
     logs = "".join(path.read_text() for path in (cluster.directory / "logs").glob("*.log"))
     origins = set(re.findall(r"^\[DEPRECATION WARNING\].*\nOrigin: (.+)", logs, re.M))
     assert origins or not _next.stands_in(_next.RELEASE)

@@ -28,20 +28,26 @@ def deployed(cluster: LabCluster) -> Ran:
     return cluster.run(*UP)
 
 
-def test_one_command_ends_with_a_ready_node(cluster: LabCluster, deployed: Ran) -> None:
+def test_up_playbook_deploys_a_single_host_to_a_ready_node(
+    cluster: LabCluster, deployed: Ran
+) -> None:
     assert deployed.code == 0, deployed.output[-5000:]
     assert cluster.groups()["etcd"] == [HOST]
     assert_hosts(cluster)
     assert_ready(cluster)
 
 
-def test_verify_passes_and_the_single_etcd_member_is_pointed_out(deployed: Ran) -> None:
+def test_verify_passes_and_states_that_a_single_etcd_member_tolerates_no_failure(
+    deployed: Ran,
+) -> None:
     assert "VERIFY: 1 of 1 host without findings." in deployed.output
     assert "Workload test passed: pods ran on 1 of 1 node," in deployed.output
     assert "etcd: 1 member, majority 1, survives no loss." in deployed.output
 
 
-def test_the_run_ends_with_the_nodes_and_the_kubeconfig(cluster: LabCluster, deployed: Ran) -> None:
+def test_up_playbook_prints_the_node_list_and_the_path_of_a_mode_0600_kubeconfig(
+    cluster: LabCluster, deployed: Ran
+) -> None:
     kubeconfig = cluster.directory / "artifacts" / "admin.conf"
     assert re.search(rf"^{HOST} +Ready +control-plane ", deployed.output, re.M)
     assert f"The kubeconfig is {kubeconfig}: " in deployed.output

@@ -60,7 +60,7 @@ def test_plain_kubespray_installs_the_cluster(cluster):
     assert ready(cluster) == {"node1", "node2"}
 
 
-def test_cluster_uses_the_non_default_settings(cluster):
+def test_plain_kubespray_cluster_has_the_non_default_settings_that_these_tests_need(cluster):
     pods = " ".join(pod["metadata"]["name"] for pod in items(cluster, "pods -n kube-system"))
     for name in ("etcd-node1", "nginx-proxy-node2", "kube-router-"):
         assert name in pods
@@ -70,14 +70,14 @@ def test_cluster_uses_the_non_default_settings(cluster):
     cluster.said("node1", f"/usr/local/bin/etcdctl.sh get {SECRET} | grep -qa k8s:enc:secretbox")
 
 
-def test_cluster_is_adopted(cluster):
+def test_plan_shows_no_changes_after_adopting_a_plain_kubespray_cluster(cluster):
     output = ours(cluster, "adopt")
     assert "OVERWRITTEN" not in output and "Not checked for manual edits" not in output, output
     assert [host["name"] for host in cluster.recorded()["hosts"]] == ["node1", "node2"]
     assert "RESULT: no_changes" in ours(cluster, "plan")
 
 
-def test_verify_passes_until_pod_traffic_is_dropped(cluster):
+def test_verify_passes_on_the_adopted_cluster_and_fails_if_pod_traffic_is_dropped(cluster):
     assert "VERIFY: 2 of 2 hosts" in ours(cluster, "verify")
     rule = "FORWARD -t mangle -j DROP"
     cluster.said("node2", f"iptables -I {rule}")
@@ -90,7 +90,7 @@ def test_verify_passes_until_pod_traffic_is_dropped(cluster):
     assert "pod_network_broken" in broken.output
 
 
-def test_a_full_run_keeps_manual_edits_with_the_printed_variables(cluster):
+def test_manual_edits_survive_a_full_kubespray_run_with_the_variables_that_adopt_printed(cluster):
     shutil.rmtree(cluster.inventory / ".k8n")
     _edits.make(cluster, "node1", _edits.WITH_ETCD_POD)
     of_host, of_all = _edits.variables(ours(cluster, "adopt", *_edits.WAIT))
@@ -107,7 +107,7 @@ def test_a_full_run_keeps_manual_edits_with_the_printed_variables(cluster):
     assert "RESULT: no_changes" in ours(cluster, "plan")
 
 
-def test_a_worker_is_added(cluster):
+def test_plan_and_apply_add_a_worker_to_the_adopted_cluster(cluster):
     cluster.listed(ADDRESSES)
     assert "1. Add the worker node3" in ours(cluster, "plan")
     assert "DONE: 1 of 1 steps" in ours(cluster, "apply")
@@ -115,7 +115,7 @@ def test_a_worker_is_added(cluster):
     assert_web(cluster)
 
 
-def test_a_snapshot_is_restored(cluster):
+def test_restoring_an_etcd_snapshot_reverts_later_changes_to_secrets(cluster):
     kubectl(cluster, "create secret generic before --from-literal=key=value")
     ours(cluster, "snapshot")
     snapshot = max((cluster.inventory / ".k8n/snapshots").glob("*.tar.gz"))
@@ -127,7 +127,7 @@ def test_a_snapshot_is_restored(cluster):
     assert kubectl(cluster, "get secret after --ignore-not-found") == ""
 
 
-def test_no_file_holds_the_sudo_password(cluster):
+def test_sudo_password_is_not_written_to_any_state_file_or_log(cluster):
     files = [path for path in cluster.folder.rglob("*") if path.is_file()]
     assert cluster.inventory / ".k8n/settings.json" in files
     assert not [path for path in files if PASSWORD.encode() in path.read_bytes()]

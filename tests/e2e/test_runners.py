@@ -51,7 +51,7 @@ def joined(cluster):
     return ran.output
 
 
-def test_workers_join_although_a_runner_is_killed(cluster, joined):
+def test_workers_join_even_if_one_runner_host_is_killed_during_its_batch(cluster, joined):
     assert joined.count("LOST: ") == 1
     assert f"Batch replanned from the current node states: {WORKERS[0]} is " in joined
     assert {*_runners.batch_cpu(cluster, RUNNERS[1])} == {*WORKERS}
@@ -59,7 +59,9 @@ def test_workers_join_although_a_runner_is_killed(cluster, joined):
         assert cluster.said(host, "ls .ansible/k8n-fence") == ""
 
 
-def test_an_upgrade_finishes_the_cordoned_node_first(cluster, joined, place):
+def test_upgrade_resumes_with_the_cordoned_node_after_its_runner_host_is_killed(
+    cluster, joined, place
+):
     assert versions(cluster) == {f"v{PREVIOUS}"}
     use(cluster, place)
     # The new version rejects this feature gate, so the upgrade must also remove it from kubeadm's ConfigMaps.

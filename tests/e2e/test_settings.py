@@ -67,7 +67,7 @@ def lease_is(cluster, seconds):
     return settles(lambda: kubectl(cluster, read) == str(seconds))
 
 
-def test_pods_without_masquerading_are_reported(cluster):
+def test_verify_reports_failed_pod_egress_if_calico_nat_outgoing_is_off(cluster):
     patch = """calicoctl.sh patch ippool default-pool -p '{"spec": {"natOutgoing": %s}}'"""
     cluster.said(FIRST, patch % "false")
     ran = cluster.run(*VERIFY)
@@ -76,7 +76,7 @@ def test_pods_without_masquerading_are_reported(cluster):
     assert "pod_egress_failed" not in well(cluster.run(*VERIFY))
 
 
-def test_full_run_applies_the_sample_settings(cluster):
+def test_changed_settings_take_effect_after_apply_or_are_reported_as_pending_or_no_effect(cluster):
     cluster.on_host(FIRST, "kubectl create secret generic older --from-literal=word=abc")
     mirror = [
         {
@@ -125,7 +125,7 @@ def test_full_run_applies_the_sample_settings(cluster):
     assert "calico_mtu: pending" in later
 
 
-def test_removed_settings_leave_nothing_behind_and_ten_more_take_effect(cluster):
+def test_apply_cleans_up_after_removed_settings_and_activates_newly_added_ones(cluster):
     more = {name: value for each in MORE for name, value in each["variables"].items()}
     cluster.on_host(
         FIRST,
@@ -150,7 +150,7 @@ def test_removed_settings_leave_nothing_behind_and_ten_more_take_effect(cluster)
     ] == []
 
 
-def test_unloaded_config_is_reported_and_live_value_overrides_recorded_value(cluster):
+def test_manual_scheduler_config_edit_is_detected_and_apply_can_load_or_revert_it(cluster):
     cluster.said(
         FIRST,
         "sed -i 's/leaseDuration: 25s/leaseDuration: 20s/' /etc/kubernetes/kubescheduler-config.yaml",
@@ -170,7 +170,7 @@ def test_unloaded_config_is_reported_and_live_value_overrides_recorded_value(clu
     assert lease_is(cluster, 25)
 
 
-def test_the_autoscaler_is_removed_before_coredns_gets_its_fixed_size(cluster):
+def test_disabling_the_dns_autoscaler_removes_it_and_resets_the_coredns_replicas(cluster):
     path = cluster.directory / "group_vars/k8s_cluster/zz-settings.yml"
     for enabled, replicas in ((True, "3"), (False, "2")):
         configure(cluster, **{**yaml.safe_load(path.read_text()), "enable_dns_autoscaler": enabled})

@@ -50,7 +50,7 @@ def first(cluster: LabCluster) -> Ran:
     return ran
 
 
-def test_one_command_ends_with_ready_nodes(cluster: LabCluster, first: Ran) -> None:
+def test_deploy_playbook_brings_three_hosts_to_ready_nodes(cluster: LabCluster, first: Ran) -> None:
     assert first.code == 0, first.output[-5000:]
     assert cluster.groups()["kube_control_plane"] == ["node-10-107-2-11"]
     assert len(cluster.groups()["etcd"]) == 3
@@ -66,7 +66,7 @@ def test_pods_reach_pods_on_every_node_by_address_and_by_name(
     assert_web(cluster)
 
 
-def test_kubespray_passed_every_check_that_the_audit_passed(
+def test_kubespray_assertions_that_the_audit_predicted_to_pass_do_pass_in_the_real_run(
     cluster: LabCluster, kubespray: Path, first: Ran
 ) -> None:
     audit: list[dict[str, Any]] = json.loads((cluster.directory / "audit.json").read_text())
@@ -92,7 +92,7 @@ def test_verify_reports_a_manual_change_on_a_host(cluster: LabCluster, first: Ra
     assert f"{changed} {config}: maxPods is 250 instead of 110." in found
 
 
-def test_second_run_restarts_nothing_and_our_tasks_change_nothing(
+def test_second_deploy_restarts_nothing_and_tasks_of_this_collection_report_no_change(
     cluster: LabCluster, first: Ran
 ) -> None:
     began, pods = since(cluster, "etcd", "containerd"), started(cluster)
@@ -128,7 +128,7 @@ def started(cluster: LabCluster) -> dict[str, int]:
     }
 
 
-def test_etcd_tolerates_exactly_the_failures_that_the_report_states(
+def test_etcd_survives_one_stopped_member_but_not_two_as_preflight_predicted(
     cluster: LabCluster, first: Ran
 ) -> None:
     said = "survives the loss of 1. The loss of the zone 10.107.1.0/24 stops etcd."

@@ -26,7 +26,7 @@ def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
     return closed("e2e-pair", ADDRESSES, etcd=2, vars=NO_DOWNLOADS)
 
 
-def test_two_members_are_refused_before_any_host_is_contacted(cluster: LabCluster) -> None:
+def test_two_etcd_members_are_refused_before_any_host_is_contacted(cluster: LabCluster) -> None:
     ran = cluster.run(*DEPLOY)
     assert ran.code == 1
     assert ran.results == []
@@ -38,7 +38,9 @@ def test_two_members_are_refused_before_any_host_is_contacted(cluster: LabCluste
     )
 
 
-def test_two_members_are_accepted_by_a_waiver(cluster: LabCluster) -> None:
+def test_two_etcd_members_are_deployed_if_the_even_etcd_check_is_waived(
+    cluster: LabCluster,
+) -> None:
     given = ("-e", json.dumps({"k8n_waivers": [WAIVER]}))
     ran = cluster.run(*DEPLOY, *given)
     assert ran.code == 0, ran.output[-5000:]
@@ -50,14 +52,16 @@ def test_two_members_are_accepted_by_a_waiver(cluster: LabCluster) -> None:
     assert_ready(cluster)
 
 
-def test_cluster_is_adopted_from_a_plain_inventory(cluster: LabCluster, tmp_path: Path) -> None:
+def test_adopt_with_a_static_inventory_writes_the_same_state_file_as_deploy(
+    cluster: LabCluster, tmp_path: Path
+) -> None:
     hosts = str(tmp_path / "hosts.yaml")
     well(cluster.run("ansible-inventory", "--list", "--yaml", "--export", "--output", hosts))
     well(cluster.run(*ADOPT, "-i", hosts))
     assert json.loads((tmp_path / ".k8n" / "deployed.json").read_text()) == cluster.recorded()
 
 
-def test_snapshot_from_a_member_outside_the_control_plane_has_the_keys(
+def test_snapshot_taken_on_an_etcd_member_outside_the_control_plane_includes_the_ca_keys(
     cluster: LabCluster,
 ) -> None:
     for _twice in range(2):

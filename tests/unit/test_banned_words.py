@@ -67,7 +67,9 @@ def test_no_file_contains_a_banned_word() -> None:
 
 
 @pytest.mark.parametrize("phrase", NEVER)
-def test_banned_word_is_found_in_every_form(phrase: str) -> None:
+def test_banned_word_is_detected_when_capitalized_inflected_or_split_across_lines(
+    phrase: str,
+) -> None:
     broken = phrase.replace(" ", "\n    # ")
     for text in (
         phrase,

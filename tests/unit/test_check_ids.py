@@ -88,11 +88,13 @@ def edit_distance(one: str, other: str) -> int:
         ("hostname_low", "memory_low", 3),
     ],
 )
-def test_edit_distance_is_counted(one: str, other: str, number: int) -> None:
+def test_edit_distance_counts_wrong_missing_and_swapped_letters_up_to_three(
+    one: str, other: str, number: int
+) -> None:
     assert edit_distance(one, other) == number
 
 
-def test_no_id_is_misspelt_anywhere() -> None:
+def test_no_file_contains_a_misspelt_check_id() -> None:
     # Skip IDs without an underscore, such as `options`, which resemble too many other words.
     ids = [name for name in REGISTRY if "_" in name]
     places: dict[str, str] = {}
@@ -109,7 +111,7 @@ def test_no_id_is_misspelt_anywhere() -> None:
     assert sorted(found) == []
 
 
-def test_every_finding_in_the_code_uses_a_registered_id() -> None:
+def test_every_check_id_that_a_plugin_reports_is_in_the_registry() -> None:
     said: dict[str, str] = {}
     for path in sorted((ROOT / "plugins").rglob("*.py")):
         tree = ast.parse(path.read_text(encoding="utf-8"))
@@ -141,14 +143,14 @@ def named_in(text: str) -> Iterator[str]:
         yield from re.findall(r"^ +(\w+):", inside, re.MULTILINE)
 
 
-def test_k8n_checks_examples_use_registered_ids() -> None:
+def test_every_example_of_the_k8n_checks_variable_uses_registered_check_ids() -> None:
     found = {name: path for path, text in texts() for name in named_in(text)}
     assert len(found) > 10
     known = REGISTRY.keys() | OTHER_WORDS | {"checks", "description", "fault", "type"}
     assert {name: path for name, path in found.items() if name not in known} == {}
 
 
-def test_k8n_checks_keys_are_found_in_flow_and_block_style() -> None:
+def test_k8n_checks_keys_are_extracted_from_yaml_flow_and_block_style() -> None:
     assert [*named_in("""-e '{"k8n_checks": {"a_b": "off", "c": "warn"}}'""")] == ["a_b", "c"]
     assert [*named_in("k8n_checks:   # id\n  a_b: off\n  c: warn\nd: e\n")] == ["a_b", "c"]
 
@@ -175,7 +177,9 @@ def ids(checks: tuple[Check, ...], *more: str) -> set[str]:
         ("kubespray_settings", ids(downloads.CHECKS + wrong.CHECKS + evaluate.CHECKS)),
     ],
 )
-def test_module_documents_exactly_its_check_ids(module: str, wanted: set[str]) -> None:
+def test_module_documents_exactly_the_check_ids_that_it_can_report(
+    module: str, wanted: set[str]
+) -> None:
     assert described(module) == wanted
 
 
@@ -195,7 +199,7 @@ ROW = re.compile(
 )
 
 
-def test_tables_in_the_docs_match_the_registry() -> None:
+def test_check_ids_and_severities_in_the_docs_match_the_registry() -> None:
     rows: dict[str, dict[str, str]] = {}
     for path in sorted((ROOT / "docs").glob("*.md")):
         for names, severities in ROW.findall(path.read_text(encoding="utf-8")):

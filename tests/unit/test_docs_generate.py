@@ -24,7 +24,7 @@ THRESHOLDS = {**THRESHOLDS, "just_added_seconds": 7}
 """
 
 
-def test_generated_documents_are_current():
+def test_committed_documents_match_the_output_of_docs_generate_py():
     stale = [
         str(path.relative_to(ROOT))
         for path, text in GENERATE["documents"]().items()
@@ -33,7 +33,7 @@ def test_generated_documents_are_current():
     assert stale == [], "run python docs/generate.py"
 
 
-def test_a_new_verify_check_is_documented_without_any_setup(tmp_path):
+def test_docs_generator_adds_a_new_verify_check_to_the_reference_in_a_fresh_checkout(tmp_path):
     for name in (
         "docs",
         "meta",
@@ -55,7 +55,7 @@ def test_a_new_verify_check_is_documented_without_any_setup(tmp_path):
     assert "| `just_added_seconds` | 7 |" in page
 
 
-def test_ansible_doc_marks_exactly_the_building_blocks():
+def test_only_plugins_not_meant_for_direct_use_are_labelled_as_building_blocks():
     for path in (*ROOT.glob("plugins/modules/**/[!_]*.py"), *ROOT.glob("plugins/lookup/[!_]*.py")):
         text = path.read_text(encoding="utf-8")
         expected = not GENERATE["is_for_users"](path) and "\ndeprecated:" not in text
@@ -63,7 +63,7 @@ def test_ansible_doc_marks_exactly_the_building_blocks():
             assert (mark in text) == expected, f"{path.name}: see Rules in CONTRIBUTING.md"
 
 
-def test_a_missing_marker_is_an_error(tmp_path):
+def test_docs_generator_fails_if_a_page_lacks_the_end_marker_of_a_generated_section(tmp_path):
     page = tmp_path / "page.md"
     page.write_text("<!-- checks -->\nstale\n")
     with pytest.raises(SystemExit, match=r"page\.md: found 0 matches"):

@@ -33,7 +33,7 @@ def test_the_korean_readme_has_the_commands_and_links_of_the_english_one() -> No
 @pytest.mark.parametrize(
     "folder", ["playbooks", *(f"plugins/{kind}" for kind in ("callback", "inventory", "lookup", "modules"))]
 )  # fmt: skip
-def test_the_reference_lists_every_playbook_and_plugin_outside_internal(folder: str) -> None:
+def test_reference_page_lists_every_public_playbook_and_plugin(folder: str) -> None:
     text = read("docs/reference.md")
     files = (ROOT / folder).glob("*.yml" if folder == "playbooks" else "*.py")
     names = {file.stem for file in files} - {"__init__"}
@@ -41,12 +41,12 @@ def test_the_reference_lists_every_playbook_and_plugin_outside_internal(folder: 
     assert {name for name in names if f"`{name}`" not in text} == set()
 
 
-def test_the_readme_lists_every_page() -> None:
+def test_readme_links_to_every_page_in_docs() -> None:
     listed = re.findall(r"^\| \[.+?\]\(docs/(.+?)\)", read("README.md"), re.MULTILINE)
     assert sorted(listed) == sorted(path.name for path in (ROOT / "docs").glob("*.md"))
 
 
-def test_every_page_that_the_product_names_exists() -> None:
+def test_every_docs_page_mentioned_in_playbooks_plugins_or_roles_exists() -> None:
     named = {
         page: path.name
         for folder in ("playbooks", "plugins", "roles", "extensions")
@@ -83,7 +83,7 @@ def site(tmp_path: Path) -> Path:
         ("collections/k8n/cluster/index", "[v](docs/checks.md)", "[v](docs/checks.md)"),
     ],
 )  # fmt: skip
-def test_repository_links_are_converted_for_the_site(
+def test_relative_markdown_links_are_rewritten_for_the_sphinx_site(
     site: Path, page: str, source: str, converted: str
 ) -> None:
     assert SITE["for_the_site"](page, source, site, ROOT) == converted

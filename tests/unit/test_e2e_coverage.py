@@ -10,7 +10,7 @@ import yaml
 from ansible_collections.k8n.cluster.tests.unit.isolated_ansible import CHECKOUT
 
 
-def test_each_file_is_in_one_weekly_job():
+def test_every_e2e_test_file_is_in_exactly_one_job_of_the_weekly_workflow():
     workflow = yaml.safe_load((CHECKOUT / ".github/workflows/weekly.yml").read_text())
     listed = " ".join(workflow["jobs"]["e2e"]["strategy"]["matrix"]["files"]).split()
     files = [path.stem[len("test_") :] for path in (CHECKOUT / "tests/e2e").glob("test_*.py")]

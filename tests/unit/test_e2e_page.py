@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.tests.bench.kubespray import page as bench
 from ansible_collections.k8n.cluster.tests.e2e import _measured
 
 
-def test_run_replaces_only_the_rows_that_it_measured_again(
+def test_partial_e2e_run_replaces_only_its_own_rows_in_the_timing_table(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     page = tmp_path / ".cache" / "e2e.md"
@@ -43,7 +43,9 @@ def test_run_replaces_only_the_rows_that_it_measured_again(
     ]
 
 
-def test_a_benchmark_replaces_only_its_own_row(tmp_path, monkeypatch):
+def test_benchmark_replaces_only_the_result_row_of_its_ansible_core_minor_version(
+    tmp_path, monkeypatch
+):
     monkeypatch.setattr(bench, "PAGE", tmp_path / ".cache" / "bench.md")
     for core, wall in (("2.18.1", 20), ("2.19.1", 30), ("2.18.2", 40)):
         took = {"b": bench.Median(wall, 1), "d": bench.Median(10, 1)}

@@ -21,7 +21,7 @@ def life(): pass
 """
 
 
-def test_passed_tests_are_skipped_until_the_source_changes(tmp_path):
+def test_resumed_e2e_run_skips_passed_tests_unless_the_source_has_changed(tmp_path):
     (tmp_path / "conftest.py").write_text(CONFTEST.format(_passed.__file__))
     for name, fixture in (("stages", "life"), ("variant", "")):
         (tmp_path / f"test_{name}.py").write_text(

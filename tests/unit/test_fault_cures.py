@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check that each finding in the fault table has a `cure`, which takes its commands from the reported fix."""
+"""Check the `cure` entries of the fault table. A cure tells the tests how to apply a finding's suggested fix."""
 
 from __future__ import annotations
 
@@ -17,7 +17,9 @@ FINDS = [(fault, find) for fault in table.load() for find in fault.finds]
 @pytest.mark.parametrize(
     ("fault", "find"), FINDS, ids=[f"{fault.name}-{find.id}" for fault, find in FINDS]
 )
-def test_each_finding_has_a_cure(fault: table.Fault, find: table.Expected) -> None:
+def test_every_expected_finding_in_the_fault_table_defines_how_to_apply_its_fix(
+    fault: table.Fault, find: table.Expected
+) -> None:
     read = cure.parsed(find.cure, f"{fault.name}, {find.id}")
     if read.by is not None:
         others = {each.id: each.cure for each in fault.finds if each is not find}
@@ -43,13 +45,15 @@ def test_each_finding_has_a_cure(fault: table.Fault, find: table.Expected) -> No
         ),
     ],
 )
-def test_invalid_cure_is_rejected(row: dict[str, Any] | None, mistake: str) -> None:
+def test_missing_or_malformed_repair_entry_in_the_fault_table_is_rejected(
+    row: dict[str, Any] | None, mistake: str
+) -> None:
     with pytest.raises(cure.CureError) as caught:
         cure.parsed(row, "here")
     assert str(caught.value) == mistake
 
 
-def test_cure_extracts_its_command_and_settings_from_the_fix() -> None:
+def test_repair_entry_extracts_its_command_and_settings_from_the_printed_fix() -> None:
     read = cure.parsed(
         {
             "take": r"run: (.+?); set (\w+): (\d+)",
@@ -63,7 +67,7 @@ def test_cure_extracts_its_command_and_settings_from_the_fix() -> None:
     )
 
 
-def test_cure_whose_pattern_is_not_in_the_fix_is_rejected() -> None:
+def test_repair_entry_fails_if_its_regex_does_not_match_the_printed_fix() -> None:
     with pytest.raises(cure.CureError) as caught:
         cure.parsed({"take": "run: (.+)", "run": r"\1"}, "here").of("Look at it.")
     assert str(caught.value) == "'run: (.+)' is not in the fix 'Look at it.'"

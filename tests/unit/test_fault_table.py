@@ -19,25 +19,27 @@ SEAMS = table.seams()
 FOUND = {find.id for fault in FAULTS for find in fault.finds}
 
 
-def test_readme_matches_the_table() -> None:
+def test_generated_fault_readme_matches_the_fault_table() -> None:
     wanted = table.page(FAULTS, SEAMS)
     assert table.PAGE.read_text(encoding="utf-8") == wanted, "run python docs/generate.py"
 
 
-def test_every_fault_of_the_lab_is_in_the_table() -> None:
+def test_every_fault_injection_script_is_listed_in_the_fault_table() -> None:
     assert {fault.script for fault in FAULTS if fault.script} == {
         path.stem for path in table.SCRIPTS.glob("*.sh")
     }
 
 
-def test_every_preflight_check_has_a_fault_or_names_another_test() -> None:
+def test_every_preflight_check_is_covered_by_an_injected_fault_or_a_listed_test_file() -> None:
     checks = {check.id for check in REGISTRY.values() if check.place not in (DEPLOYED, ASSERTION)}
     elsewhere = [seam["check"] for seam in SEAMS]
     assert sorted(checks - FOUND) == sorted(elsewhere)
 
 
 @pytest.mark.parametrize("seam", SEAMS, ids=lambda seam: seam["check"])
-def test_check_without_a_fault_is_asserted_in_the_named_test_file(seam: dict[str, str]) -> None:
+def test_preflight_check_without_an_injected_fault_is_asserted_in_its_listed_test_file(
+    seam: dict[str, str],
+) -> None:
     source = (table.ROOT / seam["test"]).read_text(encoding="utf-8")
     assert seam["check"] in asserted_findings.findings(source)
     if "recorded" in seam:
@@ -65,11 +67,13 @@ def test_check_without_a_fault_is_asserted_in_the_named_test_file(seam: dict[str
         ("# a_check is made elsewhere\ndef test_it(): pass", False),
     ],
 )
-def test_asserted_findings_are_recognized_in_test_source(source: str, wanted: bool) -> None:
+def test_source_scanner_finds_only_check_ids_that_a_test_asserts_with_a_severity(
+    source: str, wanted: bool
+) -> None:
     assert ("a_check" in asserted_findings.findings(source)) is wanted
 
 
-def test_host_names_and_addresses_are_unique() -> None:
+def test_host_names_and_addresses_in_the_fault_table_are_unique() -> None:
     hosts = [host for fault in FAULTS for host in fault.hosts.items()]
     for values in zip(*hosts, strict=True):
         assert len(set(values)) == len(hosts)
@@ -93,7 +97,7 @@ def test_only_an_ellipsis_is_a_wildcard_in_expected_messages(
     assert (expected.differences(problem) == []) is fits
 
 
-def test_script_can_declare_its_findings_in_its_header(
+def test_fault_script_can_declare_its_expected_findings_in_its_header_comment(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(table, "SCRIPTS", tmp_path)

@@ -29,7 +29,7 @@ NO_COMPILER = "gcc not found, which runc is built with; `make setup` installs it
         ({"go": "go version go2.0 linux/amd64", "gcc": "", "pkg-config": ""}, None),
     ],
 )
-def test_missing_or_old_tools_are_reported(
+def test_missing_gcc_or_missing_or_old_go_is_reported_with_installation_advice(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, programs: dict[str, str], said: str | None
 ) -> None:
     for name, prints in programs.items():
@@ -51,7 +51,7 @@ def test_missing_or_old_tools_are_reported(
     ],
     ids=["served", "a later patch", "below", "below another minor", "above"],
 )
-def test_nearest_available_module_version_is_used(
+def test_nearest_available_go_module_version_is_used_if_the_requested_one_is_missing(
     monkeypatch: pytest.MonkeyPatch, asked: str, taken: str
 ) -> None:
     served = ["v3.4.1", "v3.5.11", "v3.5.23", "v3.5.33", "v3.5.36", "v3.6.0-rc.1", "v3.6.4"]

@@ -27,7 +27,7 @@ deb [signed-by="/usr/share/keyrings/debian-archive-keyring.gpg"] http://mirror.e
 
 
 @pytest.mark.parametrize(("listed", "written"), [(LISTED, [WRITTEN]), ("", [])])
-def test_sources_of_another_debian_release_use_the_same_mirror(
+def test_apt_sources_for_another_debian_release_use_the_mirror_of_this_machine(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, listed: str, written: list[str]
 ) -> None:
     monkeypatch.syspath_prepend(str(isolated_ansible.CHECKOUT / "tests" / "lab"))

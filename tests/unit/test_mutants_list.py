@@ -15,7 +15,7 @@ import yaml
 MUTANTS = Path(next(iter(ansible_collections.k8n.cluster.__path__))).resolve() / "tests/mutants"
 
 
-def test_every_mutant_matches_its_source_line_and_has_tests() -> None:
+def test_every_mutation_test_entry_still_matches_its_source_line_and_lists_tests() -> None:
     misplaced = runpy.run_path(str(MUTANTS / "run.py"))["misplaced"]
     listed = yaml.safe_load((MUTANTS / "mutants.yml").read_text(encoding="utf-8"))
     assert [

@@ -37,7 +37,7 @@ def files(kind: str) -> dict[str, Path]:
     return {path.stem: path for path in plugin_files.ROOT.glob(f"plugins/{kind}/**/[!_]*.py")}
 
 
-def test_every_released_module_resolves_with_its_action(tmp_path: Path) -> None:
+def test_ansible_finds_every_released_module_and_its_action_plugin_by_name(tmp_path: Path) -> None:
     """Without a redirect for its action, a module would still run, but Ansible would accept its facts unfiltered."""
     names = {group.split()[1] for group in released_names() if group.startswith("modules ")}
     names |= plugin_files.redirects("modules").keys()

@@ -28,7 +28,7 @@ print(oct(os.umask(0)), *(name in os.environ for name in ("ANSIBLE_FORKS", "http
 """
 
 
-def test_children_inherit_no_ignored_signal_and_no_user_setting() -> None:
+def test_child_processes_inherit_no_ignored_signals_umask_or_ansible_and_proxy_variables() -> None:
     output = subprocess.check_output(
         [sys.executable, "-c", PYTEST, _inherited.__file__],
         env={**os.environ, "ANSIBLE_FORKS": "1", "https_proxy": "http://proxy.invalid"},

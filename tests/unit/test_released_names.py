@@ -100,7 +100,7 @@ def record(names):
     )
 
 
-def test_no_released_name_is_removed():
+def test_every_released_playbook_option_return_value_and_check_id_still_exists():
     released, current = released_names(), current_names()
     assert "deploy" in released["playbooks"]
     assert released.keys() - current.keys() == set()

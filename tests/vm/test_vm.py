@@ -224,7 +224,7 @@ def test_all_traffic_passes_without_a_firewall(preflight):
 
 
 @pytest.mark.parametrize("firewall", ENABLE)
-def test_the_printed_fix_restores_traffic(firewall, preflight):
+def test_firewall_commands_printed_by_preflight_unblock_the_cluster_traffic(firewall, preflight):
     ssh(ENABLE[firewall])
     # firewalld accepts every connection that has passed a DNAT.
     assert_only_open({name for name in PATHS if "DNAT" in name and firewall == "firewalld"})
@@ -240,7 +240,9 @@ def test_the_printed_fix_restores_traffic(firewall, preflight):
 
 
 @pytest.mark.parametrize("firewall", ["ufw", "firewalld"])
-def test_prepare_survives_a_reboot(firewall, play, preflight):
+def test_firewall_configured_by_prepare_still_allows_cluster_traffic_after_a_reboot(
+    firewall, play, preflight
+):
     wanted = {
         "ansible_port": 2222,
         "prepare_firewall": firewall,
@@ -266,7 +268,7 @@ def test_prepare_survives_a_reboot(firewall, play, preflight):
     assert status["firewall_active"] == status["hostname_not_in_hosts"] == "passed"
 
 
-def test_a_stored_rule_that_denies_ssh_is_rolled_back(play):
+def test_ufw_is_disabled_again_if_an_existing_rule_blocks_ssh_after_prepare_enables_it(play):
     ssh(f"ufw reject from {NODE}")
     # The rollback waits for the longer of these timeouts.
     output = play("prepare", prepare_firewall="ufw", prepare_timeout=90, ansible_ssh_timeout=90)

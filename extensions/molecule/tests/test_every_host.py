@@ -33,7 +33,9 @@ def test_sudo_does_not_wait_for_a_name_server(host: Host) -> None:
     assert float(seconds) < 10
 
 
-def test_own_entry_comes_first_in_etc_hosts(host: Host, guest: dict[str, Any]) -> None:
+def test_hosts_entry_for_itself_is_the_first_in_etc_hosts(
+    host: Host, guest: dict[str, Any]
+) -> None:
     lines = host.file("/etc/hosts").content_string.splitlines()
     names = dict.fromkeys([guest["name"], guest["name"].split(".")[0]])
     assert lines[:3] == [
@@ -61,7 +63,7 @@ def test_sudoers_are_valid(host: Host) -> None:
     assert host.run("sudo -n visudo -c").rc == 0
 
 
-def test_time_service_is_on(host: Host) -> None:
+def test_timesyncd_is_enabled_and_has_not_failed(host: Host) -> None:
     service = host.service("systemd-timesyncd")
     assert service.is_enabled
     # The guests are containers, where no time service may start.

@@ -33,14 +33,16 @@ def stored(name):
     return (RELEASED / f"state/{name}.json").read_text()
 
 
-def test_state_files_load_without_loss(directory):
+def test_state_files_written_by_release_0_3_0_load_without_data_loss(directory):
     assert deployed.STATE.read(directory).text() == stored("deployed")
     assert drift.STATE.dumps({"hosts": drift.STATE.read(directory)}) == stored("hosts")
     assert recorded.STATE.dumps(recorded.STATE.read(directory)._asdict()) == stored("settings")
     assert run.TIMES.read(directory) == json.loads(stored("steps"))["seconds"]
 
 
-def test_the_inventory_has_the_deployed_hosts_in_their_order(directory, tmp_path):
+def test_inventory_of_release_0_3_0_still_yields_the_deployed_hosts_in_the_same_order(
+    directory, tmp_path
+):
     ran = subprocess.run(
         [sys.executable, "-m", "ansible", "inventory", "-i", "cluster.k8n.yml", "--list"],
         cwd=directory, env=isolated_ansible.environment(tmp_path), capture_output=True, text=True, check=True,

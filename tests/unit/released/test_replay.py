@@ -98,7 +98,7 @@ def errors(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("shared", SHARED)
-def test_documented_commands_are_still_accepted(errors, shared):
+def test_command_lines_from_the_manuals_of_earlier_releases_are_still_accepted(errors, shared):
     assert len(recorded()) > 50
     assert {line: found for line in recorded() if (found := errors(f"{shared} {line}"))} == {}
 
@@ -119,7 +119,7 @@ def test_an_option_that_contradicts_the_inventory_is_refused(errors, option):
 
 
 @pytest.mark.parametrize("sample", LISTS)
-def test_sample_lists_are_still_parsed(tmp_path, sample):
+def test_host_list_files_accepted_by_earlier_releases_still_yield_the_same_hosts(tmp_path, sample):
     (tmp_path / "list").write_bytes(sample["file"].encode("latin-1"))
     mistakes = Mistakes()
     nodes = read_nodes(read_nodes_file("list", tmp_path, mistakes), mistakes)

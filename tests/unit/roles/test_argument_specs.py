@@ -39,7 +39,9 @@ def is_required(role: Path, name: str) -> bool:
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
-def test_optional_variables_have_defaults_in_the_same_order(role: Path) -> None:
+def test_defaults_file_lists_the_optional_variables_in_the_order_of_argument_specs(
+    role: Path,
+) -> None:
     optional = [name for name in documented(role) if not is_required(role, name)]
     assert optional == list(load(role, "defaults/main.yml"))
 
@@ -70,7 +72,9 @@ def test_password_and_proxy_variables_set_no_log(role: Path, name: str) -> None:
 
 
 @pytest.mark.parametrize(("role", "name"), VARIABLES)
-def test_every_variable_is_used(role: Path, name: str) -> None:
+def test_every_documented_role_variable_is_used_in_the_roles_tasks_or_vars(
+    role: Path, name: str
+) -> None:
     files = [*role.glob("tasks/*.yml"), *role.glob("vars/*.yml")]
     assert any(re.search(rf"\b{name}\b", path.read_text(encoding="utf-8")) for path in files)
 
@@ -93,7 +97,7 @@ def test_readme_lists_each_variable_with_its_default(role: Path) -> None:
     assert dict(rows) == wanted
 
 
-def test_playbook_help_starts_with_an_example_and_names_only_its_options():
+def test_playbook_help_starts_with_an_example_and_mentions_only_that_playbooks_options():
     file = Path(__file__).parents[3] / "roles/playbooks/meta/argument_specs.yml"
     for name, entry in yaml.safe_load(file.read_text())["argument_specs"].items():
         assert entry["description"][0].startswith(f"Example: C(ansible-playbook k8n.cluster.{name}")

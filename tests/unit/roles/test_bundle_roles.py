@@ -54,13 +54,13 @@ def test_kubespray_source_with_credentials_is_rejected(tmp_path: Path) -> None:
     assert not (tmp_path / "bundle").exists()
 
 
-def test_bundle_requires_an_active_kubespray(tmp_path: Path) -> None:
+def test_bundle_role_fails_if_kubespray_is_not_installed(tmp_path: Path) -> None:
     said = refused(tmp_path, "bundle", bundle_dir=f"{tmp_path}/bundle")
     assert "No Kubespray is active, and the bundle's contents depend on its version." in said
     assert not (tmp_path / "bundle").exists()
 
 
-def test_offline_variables_are_written_for_the_group_all() -> None:
+def test_bundle_serve_writes_the_offline_variables_to_group_vars_all() -> None:
     """Dedicated etcd hosts are not in k8s_cluster, but also download files."""
     play = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/bundle_serve.yml").read_text())[
         -1

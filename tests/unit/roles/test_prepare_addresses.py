@@ -34,7 +34,7 @@ VARIABLES = yaml.safe_load(
         ({}, []),
     ],
 )
-def test_hosts_file_addresses_follow_ip_ip6_and_ansible_host(
+def test_etc_hosts_entry_uses_ip_and_ip6_and_falls_back_to_ansible_host(
     given: dict[str, object], addresses: list[str]
 ) -> None:
     names = ("_prepare_addresses", "_prepare_address6")

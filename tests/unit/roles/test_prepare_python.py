@@ -60,7 +60,7 @@ def test_python_that_is_too_old_is_ignored(tmp_path: Path) -> None:
     assert found(tmp_path) == str(tmp_path / "python3")
 
 
-def test_only_the_configured_interpreter_is_checked(tmp_path: Path) -> None:
+def test_only_ansible_python_interpreter_is_checked_if_it_is_set(tmp_path: Path) -> None:
     """On Flatcar, for example, Kubespray installs Python in /opt/bin, and Ansible uses no other interpreter."""
     (tmp_path / "opt").mkdir()
     named = tmp_path / "opt" / "python"
@@ -87,7 +87,9 @@ def test_python_packages_depend_on_the_distribution(
     assert templated("_prepare_python_packages", __prepare_host=host) == packages
 
 
-def test_os_without_a_package_manager_is_referred_to_kubespray(tmp_path: Path) -> None:
+def test_error_for_an_os_without_a_package_manager_suggests_kubespray_to_install_python(
+    tmp_path: Path,
+) -> None:
     play = {
         "hosts": "localhost",
         "connection": "local",

@@ -57,30 +57,30 @@ def undecided(text):
     )
 
 
-def test_a_new_variable_is_found_by_its_name_or_its_value():
+def test_unreviewed_port_or_path_variable_is_detected_by_its_name_or_value():
     text = "# new_port: 1\nnew_thing: /srv\nuse_ip: false\nnew_count: 3\nbin_dir: /bin\n"
     assert undecided(text) == ["new_port", "new_thing"]
 
 
 @needs_tags
-def test_every_sample_variable_has_a_decision(sample):
+def test_every_address_or_path_variable_in_kubesprays_sample_is_listed_in_variables_yml(sample):
     assert undecided(sample) == []
 
 
 @needs_tags
-def test_every_decision_matches_a_sample_variable(sample):
+def test_every_pattern_in_variables_yml_matches_a_variable_in_kubesprays_sample(sample):
     names = dict(ASSIGNMENT.findall(sample))
     assert [each for each in PATTERNS if not any(fnmatchcase(name, each) for name in names)] == []
 
 
 @needs_tags
-def test_every_cni_cri_and_os_page_has_decisions():
+def test_every_cni_cri_and_os_page_of_kubesprays_docs_is_listed_in_prerequisites_yml():
     pages = set(git("ls-tree", "-r", "--name-only", TAG, "docs", "README.md").splitlines())
     wanted = {each for each in pages if re.match(r"docs/(CNI|CRI|operating_systems)/.*\.md$", each)}
     assert wanted <= {each for each in REQUIREMENTS if each.endswith(".md")} <= pages
 
 
-def test_every_decision_is_a_list_of_known_checks_or_a_reason():
+def test_every_upstream_requirement_lists_registered_checks_or_a_reason_for_having_none():
     decisions = [row.get("checks") or row["why"] for row in VARIABLES]
     decisions += [each for page in REQUIREMENTS.values() for each in page.values()]
     assert all(decisions)
@@ -92,7 +92,7 @@ def test_every_decision_is_a_list_of_known_checks_or_a_reason():
     }
 
 
-def test_variable_listed_under_setting_invalid_has_a_format():
+def test_every_variable_covered_by_the_setting_invalid_check_has_a_format_rule():
     known = {name for _used, table in FORMATS for names in table.values() for name in names.split()}
     rows = [row for row in VARIABLES if "setting_invalid" in row.get("checks", ())]
     assert {name for row in rows for name in row["variables"].split()} - known == set()

@@ -44,7 +44,7 @@ def test_other_hosts_of_the_cluster_are_in_the_hosts_file(host: Host) -> None:
 
 
 @pytest.mark.parametrize("name", ADDRESSES)
-def test_every_name_of_the_cluster_resolves(host: Host, name: str) -> None:
+def test_name_of_every_cluster_host_resolves_to_its_address(host: Host, name: str) -> None:
     assert host.check_output("getent ahosts %s", name).split()[0] == ADDRESSES[name]
 
 
@@ -53,10 +53,12 @@ def test_short_name_of_an_fqdn_resolves(host: Host) -> None:
 
 
 @pytest.mark.parametrize("setting", ["maxsessions 64", "maxstartups 100:30:200"])
-def test_sshd_configuration_has_the_limits(host: Host, setting: str) -> None:
+def test_sshd_config_has_the_requested_maxsessions_and_maxstartups(
+    host: Host, setting: str
+) -> None:
     assert setting in host.check_output("sudo -n /usr/sbin/sshd -T").splitlines()
 
 
-def test_running_sshd_has_the_limits(host: Host) -> None:
+def test_running_sshd_uses_the_requested_maxstartups(host: Host) -> None:
     listener = host.check_output("ps -o args= -p $(systemctl show -P MainPID ssh.service)")
     assert listener.endswith("of 100-200 startups")

@@ -11,13 +11,13 @@ from testinfra.host import Host
 testinfra_hosts = ["ssh://d1", "ssh://d2"]
 
 
-def test_no_sudoers_file_is_written(host: Host) -> None:
+def test_prepare_writes_no_sudoers_file_by_default(host: Host) -> None:
     assert host.check_output("sudo -n ls /etc/sudoers.d").split() == ["90-server", "README"]
 
 
-def test_no_other_names_in_the_hosts_file(host: Host) -> None:
+def test_prepare_does_not_add_other_hosts_to_etc_hosts_by_default(host: Host) -> None:
     assert "the other hosts of the cluster" not in host.file("/etc/hosts").content_string
 
 
-def test_sshd_configuration_is_unchanged(host: Host) -> None:
+def test_prepare_does_not_change_the_sshd_configuration_by_default(host: Host) -> None:
     assert host.file("/etc/ssh/sshd_config.d").listdir() == ["10-lab.conf"]

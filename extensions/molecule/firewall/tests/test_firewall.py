@@ -48,6 +48,6 @@ def test_pod_traffic_is_forwarded(host: Host) -> None:
     assert "Connection refused" in host.run("sudo -n sh -c %s", script).stderr
 
 
-def test_the_firewall_stays_on(host: Host) -> None:
+def test_firewall_service_is_enabled_and_no_rollback_timer_remains(host: Host) -> None:
     assert host.service("ufw" if host.backend.get_hostname() == "f1" else "firewalld").is_enabled
     assert "k8n" not in host.check_output("systemctl list-timers --all")
