@@ -39,7 +39,7 @@ def runs(step, directory):
         upgrade.Upgrade(("a",), "upgrade_cluster"),
     ],
 )
-def test_the_role_runs_once_without_the_deleting_task(step, tmp_path):
+def test_cert_manager_role_runs_once_and_skips_the_task_that_deletes_its_namespace(step, tmp_path):
     *others, last = runs(step, tmp_path)
     assert {tuple(each[-2:]) for each in others} == {("--skip-tags", "cert-manager")}
     assert last == UPDATE
@@ -48,5 +48,5 @@ def test_the_role_runs_once_without_the_deleting_task(step, tmp_path):
 @pytest.mark.parametrize(
     "step", [add.Add(("a",), "scale"), settings.Settings(("a",), "cluster", tags="kubelet")]
 )
-def test_a_step_that_does_not_select_the_role_gets_no_extra_run(step, tmp_path):
+def test_step_that_does_not_include_cert_manager_gets_no_extra_kubespray_run(step, tmp_path):
     assert len(runs(step, tmp_path)) == 1

@@ -106,7 +106,9 @@ def steps(now: Chosen, before: Chosen, drifted: Sequence[str] = ()) -> tuple[mod
     return made.steps
 
 
-def test_only_the_tags_of_changed_settings_run_on_all_hosts(root: Path, tmp_path: Path) -> None:
+def test_changed_settings_run_only_their_kubespray_tags_on_all_hosts(
+    root: Path, tmp_path: Path
+) -> None:
     now = set_to(root, mirrors=1, max_pods=2, registry_on=True)
     made = planned(cluster(), changed=found(now, set_to(root)))
     (step,) = made.steps
@@ -125,7 +127,7 @@ def test_only_the_tags_of_changed_settings_run_on_all_hosts(root: Path, tmp_path
     assert model.read(made.text()) == made
 
 
-def test_setting_of_a_role_that_cannot_run_alone_needs_a_full_run(
+def test_changed_network_plugin_setting_needs_a_full_kubespray_run(
     root: Path, tmp_path: Path
 ) -> None:
     (step,) = steps(set_to(root, mtu=1, max_pods=2), set_to(root))
@@ -143,7 +145,7 @@ def test_control_plane_setting_enables_upgrade_cluster_setup(root: Path) -> None
     )
 
 
-def test_drift_forces_a_full_run(root: Path) -> None:
+def test_configuration_drift_turns_a_tagged_run_into_a_full_kubespray_run(root: Path) -> None:
     (step,) = steps(set_to(root, max_pods=2), set_to(root), ["b"])
     assert step.tags == ""
     assert step.effects == (
@@ -178,12 +180,12 @@ def test_disabling_an_addon_that_kubespray_cannot_uninstall_is_refused(root: Pat
     )
 
 
-def test_setting_read_only_by_another_playbook_needs_no_step(root: Path) -> None:
+def test_changed_setting_that_only_reset_yml_reads_adds_no_step_to_the_plan(root: Path) -> None:
     assert steps(set_to(root, flush=True), set_to(root)) == ()
 
 
-def test_planned_full_run_also_applies_changed_settings(root: Path) -> None:
-    """A setting with its own step keeps its old value in the record, so that the next plan still includes it."""
+def test_full_run_that_adds_a_control_plane_host_also_applies_changed_settings(root: Path) -> None:
+    """A setting with a separate step keeps its old value in settings.json, so the next plan still includes it."""
     before, now = set_to(root, mtu=1), set_to(root, mtu=2, max_pods=2, feature_gates="X=true")
     inventory = cluster([*HOSTS, NEW])
     head = replace(inventory.hosts[NEW], groups=frozenset({"kube_control_plane", "k8s_cluster"}))
@@ -203,14 +205,16 @@ def test_planned_full_run_also_applies_changed_settings(root: Path) -> None:
     assert left.remainder_of(model.read(saved.text())) == left
 
 
-def test_scale_step_applies_no_changed_settings(root: Path) -> None:
+def test_changed_settings_get_a_separate_step_if_a_worker_is_added_with_scale_yml(
+    root: Path,
+) -> None:
     changed = found(set_to(root, max_pods=2), set_to(root))
     added, applied = planned(cluster([*HOSTS, NEW]), changed=changed).steps
     assert (added.playbook, len(added.effects)) == ("scale", 1)
     assert (applied.settings, applied.tags) == (("max_pods",), "node")
 
 
-def test_run_is_limited_to_hosts_whose_value_changed(root, tmp_path):
+def test_kubespray_run_is_limited_to_the_hosts_whose_setting_changed(root, tmp_path):
     changed = found(set_to(root, max_pods=2), set_to(root))
     made = planned(cluster(), changed=changed._replace(hosts={"max_pods": [HEAD]}))
     assert f"   Kubespray's cluster.yml --limit {HEAD} --tags node" in text.lines(made, {})
@@ -223,7 +227,7 @@ def test_run_is_limited_to_hosts_whose_value_changed(root, tmp_path):
     )
 
 
-def test_a_forced_full_run_does_not_resume_a_narrow_plan(root):
+def test_plan_with_a_forced_full_run_does_not_resume_a_saved_plan_with_tags(root):
     changed = found(set_to(root, max_pods=2), set_to(root))
     full = planned(cluster(), changed=changed._replace(full_run=True))
     assert full.steps[0].is_whole_run
@@ -249,7 +253,9 @@ def with_two_api_servers(root, **settings):
         ({"mtu": 1}, ["--skip-tags", "post-upgrade,pre-upgrade,system-upgrade"], []),
     ],
 )
-def test_api_servers_restart_in_turn(root, tmp_path, more, first, second):
+def test_control_plane_setting_change_restarts_the_api_servers_one_at_a_time(
+    root, tmp_path, more, first, second
+):
     snapshot, roll, rest, verify = commands(
         with_two_api_servers(root, feature_gates=1, **more), [], tmp_path
     )
@@ -261,7 +267,7 @@ def test_api_servers_restart_in_turn(root, tmp_path, more, first, second):
     assert verify[-1] == '{"upgrade_cluster_setup": true}'
 
 
-def test_encryption_reaches_all_api_servers_together(root):
+def test_enabling_secret_encryption_reconfigures_all_api_servers_at_once(root):
     step = with_two_api_servers(root, kube_encrypt_secret_data=True)
     assert (step.rolling, step.variables) == (False, {"upgrade_cluster_setup": True})
     assert "on all its hosts at once" in step.effects[1]
@@ -275,7 +281,9 @@ def test_encryption_reaches_all_api_servers_together(root):
         ({}, "crio.sock", {"bin_dir"}),
     ],
 )
-def test_kubelet_files_show_which_facts_are_unset(environment, socket, unset):
+def test_kubelet_config_files_reveal_which_os_and_crio_facts_kubespray_leaves_unset(
+    environment, socket, unset
+):
     files = {
         "/k/kubelet.env": environment,
         "/k/kubelet-config.yaml": {"containerRuntimeEndpoint": socket},
@@ -290,7 +298,7 @@ def after(now: Chosen, before: Chosen | None, installed: bool = True) -> dict[st
     return found["a"]
 
 
-def test_settings_that_a_run_did_not_apply_are_not_recorded(root: Path) -> None:
+def test_settings_that_a_run_did_not_apply_are_not_saved_as_deployed(root: Path) -> None:
     before = set_to(root, feature_gates="old", registry_on=True, max_pods=1)
     now = set_to(root, feature_gates="new", registry_on=False, max_pods=2)
     assert after(now, before) == {"feature_gates": "old", "registry_on": "True", "max_pods": "2"}
@@ -300,12 +308,14 @@ def test_settings_that_a_run_did_not_apply_are_not_recorded(root: Path) -> None:
     assert after(now, set_to(root, feature_gates="old"))["feature_gates"] == "new"
 
 
-def test_only_a_deploy_changes_the_recorded_settings(root: Path) -> None:
+def test_saved_settings_are_updated_only_after_a_deployment(root: Path) -> None:
     before, now = set_to(root, max_pods=1), set_to(root, max_pods=2)
     assert after(now, before, installed=False) == {"max_pods": "1"}
 
 
-def test_plan_reports_that_no_settings_are_recorded(root: Path) -> None:
+def test_plan_warns_that_it_cannot_detect_changed_settings_without_settings_json(
+    root: Path,
+) -> None:
     unknown = changes.NOTHING._replace(compared=False)
     assert list(text.lines(planned(cluster(), changed=unknown), {}, unknown.compared)) == [
         "PLAN: nothing to do. The cluster matches the hosts in the inventory.",

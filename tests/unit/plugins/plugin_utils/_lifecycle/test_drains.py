@@ -24,7 +24,9 @@ BLOCKED = {**DRAIN, "forbidden": ["ns/a", "ns/b"]}
         ("allow_ungraceful_removal", True, False),
     ],
 )
-def test_a_variable_counts_only_in_the_playbook_that_reads_it(name, value, upgrade):
+def test_drain_variable_overrides_a_disruption_budget_only_in_the_playbook_that_reads_it(
+    name, value, upgrade
+):
     passed = drains.effective(BLOCKED, {name: value}, (), upgrade)
     assert drains.obstacle(passed) is None
     assert name in passed["notes"][0]
@@ -36,19 +38,19 @@ def removal(drain, *accepted):
     return planned(cluster(found=with_worker()), forecast, known=record(NEW))
 
 
-def test_each_budget_is_accepted_by_name():
+def test_node_removal_is_refused_until_every_blocking_disruption_budget_is_accepted():
     assert removal(BLOCKED, "ns/a").refused[0][1].endswith("-e k8n_accept_budgets=ns/a,ns/b")
     effects = removal(BLOCKED, "ns/a", "ns/b").steps[0].effects
     assert effects[1].startswith("Accepted PodDisruptionBudgets: ns/a, ns/b.")
 
 
-def test_overlapping_budgets_and_unknown_forecasts_are_refused():
+def test_node_removal_is_refused_if_a_pod_has_two_budgets_or_the_drain_is_unpredictable():
     both = {**DRAIN, "overlapping": [{"pod": "ns/db", "budgets": ["ns/a", "ns/b"]}]}
     assert "more than one PodDisruptionBudget: ns/db (ns/a, ns/b)" in removal(both).refused[0][0]
     assert "cannot be predicted" in removal({**DRAIN, "overlapping": 3}).refused[0][0]
 
 
-def test_inventory_can_accept_budgets_but_not_confirm_or_repair():
+def test_k8n_confirm_and_k8n_repair_are_ignored_in_the_inventory_but_accepted_budgets_are_not():
     given = {"k8n_confirm": "a,b", "k8n_repair": "true", "k8n_accept_budgets": ["ns/a"]}
     assert options.read({}, given) == options.Options(budgets=("ns/a",))
     assert (
@@ -66,7 +68,7 @@ def test_inventory_can_accept_budgets_but_not_confirm_or_repair():
         ("k8n_accept_budgets", "db"),
     ],
 )
-def test_invalid_options_are_named(name, value):
+def test_error_for_an_invalid_plan_option_names_the_variable_and_its_value(name, value):
     with pytest.raises(RefusedError) as raised:
         options.read({name: value}, {name: value})
     assert raised.value.msg.startswith(f"{name} is {value!r}; expected ")

@@ -46,7 +46,7 @@ def edits(old="", new="", manager="kubectl-edit", steps=COREDNS, **variables):
     )
 
 
-def test_api_defaults_and_fields_that_kubespray_does_not_set_are_not_edits():
+def test_api_defaults_and_fields_that_kubespray_does_not_set_are_not_reported_as_edits():
     assert not edits('"replicas": 2', '"replicas": 5', steps=None).lines
 
 
@@ -63,7 +63,7 @@ def test_api_defaults_and_fields_that_kubespray_does_not_set_are_not_edits():
         ("strictARP: false", "strictARP: true", "kube_proxy_strict_arp"),
     ],
 )
-def test_the_printed_variable_keeps_the_edit(old, new, variable):
+def test_suggested_inventory_variable_preserves_a_manual_edit_of_an_api_object(old, new, variable):
     steps = None if variable.startswith("kube_proxy") else COREDNS
     found = edits(old, new, steps=steps)
     assert [*found.refusals(())]
@@ -80,12 +80,12 @@ def test_the_printed_variable_keeps_the_edit(old, new, variable):
         (r"loop\n", r"loop\nlog {{ 6 * 7 }} x\n"),
     ],
 )
-def test_edit_without_a_safe_variable_is_reported(old, new):
+def test_manual_edit_that_no_variable_can_reproduce_is_reported_without_a_suggestion(old, new):
     _heading, line = edits(old, new).lines
     assert line.endswith("no variable was found)")
 
 
-def test_confirmation_is_needed_only_if_a_step_overwrites_a_foreign_edit():
+def test_confirmation_is_needed_only_if_the_plan_would_overwrite_a_manual_kubectl_edit():
     edit = ('"300Mi"', '"1Gi"')
     assert not edits(*edit, steps=[Settings((), "cluster", tags="kubelet")]).lines
     assert edits(*edit).hosts
@@ -93,19 +93,19 @@ def test_confirmation_is_needed_only_if_a_step_overwrites_a_foreign_edit():
     assert applied.lines and not applied.hosts
 
 
-def test_unreadable_objects_are_reported_as_not_checked():
+def test_api_objects_that_cannot_be_read_are_reported_as_not_checked_for_edits():
     found = manual_edits.find(
         history({}, {}), {"one": {"programs": {}}}, observed={"one": {"addons": None}}
     )
     assert found.lines == ["\nNot checked for manual edits: the API objects."]
 
 
-def test_fields_written_by_kubeadm_need_no_confirmation():
+def test_overwriting_fields_that_kubeadm_wrote_needs_no_confirmation():
     found = edits("strictARP: false", "strictARP: true", "kubeadm", None)
     assert found.lines and not found.hosts
 
 
-def test_quoted_string_in_the_corefile_is_kept_intact():
+def test_quoted_string_in_an_edited_corefile_is_copied_intact_into_the_suggested_variable():
     found = edits(r"loop\n", r"loop\nlog . \"query  #1\" # why\n")
     assert yaml.safe_load(found.lines[-1]) == {"coredns_additional_configs": 'log . "query  #1"'}
 

@@ -79,7 +79,9 @@ def verdict(expectations, state):
         ("dns_nodes_per_replica", None, 4, "recreate ConfigMap/kube-system/dns-autoscaler"),
     ],
 )
-def test_changed_setting_has_the_expected_follow_up(name, old, new, follow_up):
+def test_changed_setting_schedules_cleanup_of_the_files_objects_or_labels_it_leaves_behind(
+    name, old, new, follow_up
+):
     found = expected(*({} if each is None else {name: each} for each in (old, new)))[name]
     assert follow_up in [f"{each['action']} {each['target']}" for each in found["follow_ups"]]
 
@@ -107,38 +109,40 @@ def test_addons_that_hold_data_or_serve_pods_are_never_deleted(name):
         ("flannel_backend_type", "host-gw", False),
     ],
 )
-def test_variable_without_effect_gets_the_verdict_no_effect(name, value, stays):
+def test_variable_that_changes_nothing_on_the_cluster_is_reported_as_having_no_effect(
+    name, value, stays
+):
     found = verdict(expected({}, {name: value}), None)
     assert (found.status.value, found.needs_run) == ("no effect", stays)
 
 
 @pytest.mark.parametrize("values", [("200m", "["), ("[", "200m")])
-def test_an_invalid_manifest_has_neither_new_objects_nor_leftovers(values):
+def test_manifest_that_renders_to_invalid_yaml_causes_no_object_checks_or_deletions(values):
     name = "metrics_server_limits_cpu"
     old, new = ({"metrics_server_enabled": True, name: each} for each in values)
     found = expected(old, new)[name]
     assert (found["checks"], found["follow_ups"]) == ([], [])
 
 
-def test_a_feature_is_removed_together_with_its_settings():
+def test_unsetting_kube_vip_together_with_its_options_deletes_its_manifest_once():
     old = {"kube_vip_enabled": True, "kube_vip_arp_enabled": True, "kube_vip_address": "192.0.2.9"}
     assert [each["action"] for each in expected(old, {})["kube_vip_enabled"]["follow_ups"]] == [
         "file"
     ]
 
 
-def test_a_deployed_variable_without_effect_stays_in_the_plan():
+def test_plan_still_lists_an_already_deployed_variable_that_has_no_effect():
     given = {"containerd_registry_auth": [{"registry": "a", "password": "b"}]}
     effects = planning.Effects(Builder(history(given, given), "one").unchanged(), {})
     assert ([*dict(effects.open({}))], effects.contradicted) == ([*given], {})
 
 
-def test_changed_download_version_needs_a_run():
+def test_changed_cilium_cli_version_needs_a_kubespray_run():
     found = history({}, {"cilium_cli_version": "0.18.0"})
     assert [*changes.find(found, found.recorded.hosts, ()).reached] == ["cilium_cli_version"]
 
 
-def test_setting_is_in_effect_only_if_observed_as_active():
+def test_setting_is_reported_as_in_effect_only_if_the_running_component_uses_it():
     found = expected({}, {"kube_scheduler_leader_elect_lease_duration": "25s"})
     states = {
         "active": "in effect",
@@ -152,7 +156,7 @@ def test_setting_is_in_effect_only_if_observed_as_active():
     } == states
 
 
-def test_a_removed_mirror_is_pending_until_its_follow_up_has_run(tmp_path):
+def test_removal_of_a_registry_mirror_is_pending_until_its_hosts_toml_is_deleted(tmp_path):
     places = dict.fromkeys(("bin_dir", "kube_config_dir", "containerd_cfg_dir"), str(tmp_path))
     name, host, file = (
         "containerd_registries_mirrors",
@@ -176,7 +180,7 @@ def test_a_removed_mirror_is_pending_until_its_follow_up_has_run(tmp_path):
     assert verdict(found, Observer(host).state).status.value == "in effect"
 
 
-def test_rendering_generates_no_key(tmp_path):
+def test_predicting_the_effect_of_secret_encryption_writes_no_key_file(tmp_path):
     given = {"credentials_dir": str(tmp_path)}
     assert expected(given, {**given, "kube_encrypt_secret_data": True})["kube_encrypt_secret_data"][
         "checks"

@@ -47,7 +47,9 @@ def stopped(*hosts: str, empty: tuple[str, ...] = ()) -> Cluster:
     [cluster(), stopped(ONE), stopped(*ETCD), stopped(ONE, empty=(TWO,)), without(ONE, TWO)],
     ids=["whole", "one stopped", "all stopped", "a majority has data", "out of reach"],
 )
-def test_etcd_that_may_only_be_down_is_not_restored(inventory: Cluster) -> None:
+def test_etcd_is_not_restored_if_its_members_may_only_be_stopped_or_unreachable(
+    inventory: Cluster,
+) -> None:
     assert planning.of_etcd(inventory, record(), ARCHIVE) is None
 
 
@@ -57,7 +59,7 @@ def test_no_restore_while_a_host_that_may_have_data_is_unreachable() -> None:
     assert planning.of_etcd(replace(inventory, found=found), record(), ARCHIVE) is None
 
 
-def test_kubeadm_etcd_members_are_the_recorded_control_plane_hosts() -> None:
+def test_kubeadm_managed_etcd_is_restored_on_the_deployed_control_plane_hosts() -> None:
     inventory = without(*ETCD, up=True)
     for host in ETCD:
         inventory.found[host]["etcd"]["urls"].clear()
@@ -65,7 +67,7 @@ def test_kubeadm_etcd_members_are_the_recorded_control_plane_hosts() -> None:
     assert (step.hosts, step.variables["snapshot"]) == ((HEAD,), str(ARCHIVE))
 
 
-def test_one_member_without_data_joins_again(tmp_path: Path) -> None:
+def test_single_member_that_lost_its_data_rejoins_etcd_after_a_snapshot(tmp_path: Path) -> None:
     step = step_for(without(ONE, up=True))
     assert step.title == f"Rejoin {ONE} to etcd"
     assert commands(step, [], tmp_path) == [
@@ -99,7 +101,7 @@ def test_no_member_rejoins_while_another_is_not_responding() -> None:
 @pytest.mark.parametrize(
     "inventory", [without(ONE, HEAD, up=True), stopped(TWO, empty=(ONE, HEAD))]
 )
-def test_data_of_the_last_member_is_preferred_to_a_snapshot(
+def test_etcd_is_rebuilt_from_the_last_member_with_data_rather_than_from_a_snapshot(
     inventory: Cluster, tmp_path: Path
 ) -> None:
     step = step_for(inventory)
@@ -113,7 +115,7 @@ def test_data_of_the_last_member_is_preferred_to_a_snapshot(
     ]
 
 
-def test_only_the_snapshot_that_was_planned_is_restored() -> None:
+def test_saved_restore_plan_is_invalid_if_a_different_snapshot_would_be_restored() -> None:
     inventory = without(*ETCD, up=True)
     step = step_for(inventory)
     assert (
@@ -127,7 +129,9 @@ def test_only_the_snapshot_that_was_planned_is_restored() -> None:
     assert planning.of_etcd(inventory, record(), None) is None
 
 
-def test_hosts_that_left_the_inventory_count_as_permanently_lost(tmp_path: Path) -> None:
+def test_etcd_is_restored_without_the_unreachable_members_removed_from_the_inventory(
+    tmp_path: Path,
+) -> None:
     inventory = without(ONE, TWO)
     step = step_for(replace(inventory, hosts={HEAD: inventory.hosts[HEAD]}))
     assert step.title == f"Restore etcd on {HEAD}"

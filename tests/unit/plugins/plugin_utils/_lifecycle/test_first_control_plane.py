@@ -30,7 +30,9 @@ def dead_first() -> dict[str, Any]:
     return found
 
 
-def test_next_host_becomes_first_before_the_old_one_is_removed(tmp_path: Path) -> None:
+def test_another_host_becomes_first_control_plane_host_before_the_dead_one_is_removed(
+    tmp_path: Path,
+) -> None:
     made = planned(cluster(found=dead_first()), known=KNOWN)
     assert [step.title for step in made.steps] == [
         f"Make {HEAD} the first control plane host",
@@ -42,7 +44,9 @@ def test_next_host_becomes_first_before_the_old_one_is_removed(tmp_path: Path) -
     ]
 
 
-def test_new_first_host_is_recorded_so_that_the_plan_can_resume(tmp_path: Path) -> None:
+def test_new_first_control_plane_host_is_saved_so_that_a_failed_apply_can_resume(
+    tmp_path: Path,
+) -> None:
     (tmp_path / ".k8n").mkdir()
     (tmp_path / deployed.FILE).write_text(KNOWN.text())
     inventory = cluster(found=dead_first())
@@ -53,7 +57,7 @@ def test_new_first_host_is_recorded_so_that_the_plan_can_resume(tmp_path: Path) 
     assert now.remainder_of(saved) == now
 
 
-def test_first_host_is_kept_if_workers_use_no_other_api_server() -> None:
+def test_first_control_plane_host_is_not_removed_if_kubelets_use_only_its_api_server() -> None:
     worker = json.loads(json.dumps(RECORDED["whole"][HOSTS[0]]))
     worker["kubelet"]["login"]["server"] = f"https://{ip(NEW)}:6443"
     made = planned(cluster(found={**dead_first(), HOSTS[0]: worker}), known=KNOWN)

@@ -86,12 +86,14 @@ def risks(server, variables):
         ),
     ],
 )
-def test_risky_api_server_flag_change_names_its_variable(tmp_path, flags, variables, expected):
+def test_risky_api_server_flag_change_is_reported_with_the_variable_that_causes_it(
+    tmp_path, flags, variables, expected
+):
     assert risks(live(tmp_path, flags), variables) == expected
 
 
 @real_kubespray.needs_kubespray
-def test_changes_to_kubesprays_encryption_config_are_detected(tmp_path):
+def test_changes_that_would_make_encrypted_secrets_unreadable_are_detected(tmp_path):
     template = (
         real_kubespray.ROOT / "roles/kubernetes/control-plane/templates/secrets_encryption.yaml.j2"
     )
@@ -122,14 +124,16 @@ def test_changes_to_kubesprays_encryption_config_are_detected(tmp_path):
         ("upgrade", "upgrade_cluster", False),
     ],
 )
-def test_only_steps_that_reconfigure_the_control_plane_are_dropped(what, playbook, stays):
+def test_unconfirmed_risky_change_drops_only_the_steps_that_reconfigure_the_control_plane(
+    what, playbook, stays
+):
     plan = model.Plan((kinds.named(what)((), playbook, {}, {}),), (), "", "")
     assert guard.restrict(plan, []) == plan
     assert bool(guard.restrict(plan, [("No.", "Fix.")]).steps) is stays
 
 
 @pytest.mark.slow
-def test_unconfirmed_risk_stops_the_playbook_before_kubespray(tmp_path):
+def test_unconfirmed_risky_setting_stops_the_playbook_before_kubespray_runs(tmp_path):
     def starts(*arguments):
         ran = isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts", "play.yml", *arguments)
         refused = "REFUSED: kube_encrypt_secret_data: " in ran.stdout

@@ -27,11 +27,11 @@ def shown(findings):
     return "\n".join(text.lines(planned(cluster()), {}, found=findings))
 
 
-def test_a_healthy_cluster_has_nothing_to_do():
+def test_plan_for_a_healthy_unchanged_cluster_reports_nothing_to_do():
     assert shown(evaluate()).startswith("PLAN: nothing to do.")
 
 
-def test_stopped_runtime_is_reported_at_the_configured_level():
+def test_stopped_containerd_is_reported_with_the_severity_configured_for_its_check():
     probe = copy.deepcopy(RECORDED["whole"][HEAD])
     probe["kubelet"]["engine"] = [{"unit": "containerd", "state": "inactive"}]
     found = evaluate({HEAD: probe})
@@ -45,13 +45,13 @@ def test_stopped_runtime_is_reported_at_the_configured_level():
     assert f"WARNING: {name} on {HEAD}: " in shown(waived)
 
 
-def test_drift_is_reported():
+def test_plan_without_steps_reports_a_deleted_static_pod_manifest_as_drift():
     output = shown(evaluate(drifted=GONE))
     assert output.startswith("PLAN: no steps, but there is drift on 1 host.")
     assert "kube-scheduler.yaml: is gone" in output
 
 
-def test_any_check_id_is_shown_and_long_lists_are_truncated():
+def test_plan_lists_failed_health_checks_by_id_and_truncates_a_long_list():
     many = [(host, block(f"new_{n}", "Broken.", "Fix.")) for n in range(12) for host in "ab"]
     output = shown(health.Health(many))
     assert "UNHEALTHY: new_0 on a, b: Broken.\n   Fix." in output

@@ -109,7 +109,9 @@ def text(stops: list[releases.Release], folder: Path, runs: str = "") -> str:
     return "\n".join(itinerary.lines(steps, pins, "/srv/k.git", folder, 1000))
 
 
-def test_report_lists_the_changes_and_the_commands(tmp_path: Path, folder: Path) -> None:
+def test_upgrade_path_report_lists_version_and_variable_changes_and_the_commands_to_run(
+    tmp_path: Path, folder: Path
+) -> None:
     (folder / ".k8n").mkdir()
     (folder / ".k8n" / "init.json").touch()
     stops = [release(tmp_path, "v2.30.0", OLD, "weave"), release(tmp_path, "v2.31.0", NEW, "weave")]
@@ -144,7 +146,9 @@ stay installed and are no longer upgraded.
     )
 
 
-def test_inventory_values_apply_to_both_releases(tmp_path: Path, folder: Path) -> None:
+def test_upgrade_path_report_applies_inventory_overrides_to_the_old_and_the_new_release(
+    tmp_path: Path, folder: Path
+) -> None:
     """Cover a pinned Kubernetes version, an etcd too old for the next release, and an overridden default."""
     mine = {"kube_version": "1.33.9", "api_name": "mine"}
     stops = [
@@ -170,7 +174,9 @@ def test_inventory_values_apply_to_both_releases(tmp_path: Path, folder: Path) -
     )
 
 
-def test_recorded_cluster_is_upgraded_with_plan_and_apply(tmp_path: Path, folder: Path) -> None:
+def test_upgrade_path_suggests_plan_and_apply_if_the_cluster_has_a_deployed_json(
+    tmp_path: Path, folder: Path
+) -> None:
     (folder / ".k8n").mkdir()
     (folder / ".k8n" / "deployed.json").touch()
     stops = [
@@ -189,7 +195,7 @@ def test_recorded_cluster_is_upgraded_with_plan_and_apply(tmp_path: Path, folder
     )
 
 
-def test_unknown_etcd_version_for_an_unsupported_kubernetes_is_reported(
+def test_report_warns_that_the_etcd_version_is_unknown_if_kube_version_is_unsupported(
     tmp_path: Path, folder: Path
 ) -> None:
     """Kubespray looks up the etcd version by kube_version. The report must not hide the upgrade to etcd 3.6."""
@@ -205,7 +211,9 @@ def test_unknown_etcd_version_for_an_unsupported_kubernetes_is_reported(
     )
 
 
-def test_unsupported_steps_have_no_upgrade_commands(tmp_path: Path, folder: Path) -> None:
+def test_upgrade_step_that_this_collection_cannot_run_gives_a_reason_instead_of_commands(
+    tmp_path: Path, folder: Path
+) -> None:
     stops = [
         # The etcd version of this release cannot be evaluated.
         release(tmp_path, "v2.27.0", {**OLD, "etcd_version": "{{ nowhere }}"}, "weave"),

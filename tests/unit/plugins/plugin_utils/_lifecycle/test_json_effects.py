@@ -24,5 +24,5 @@ def test_file_reformatted_by_kube_router_is_compared_by_content(hairpin, indent)
     assert digests(of_text(json.dumps(live, indent=indent))).issuperset(check["added"]) is hairpin
 
 
-def test_a_placeholder_hides_no_other_entry():
+def test_unknown_value_in_a_json_template_does_not_prevent_parsing_the_other_keys():
     assert {*of_text('{"mtu": k8n-unknown,\n"a": "b, c"}')} > {*of_text('{"a":"b, c"}')}

@@ -62,7 +62,7 @@ def disabled(name="metrics_server_enabled"):
     return expected({name: True}, {name: False})
 
 
-def test_an_untouched_addon_is_deleted():
+def test_objects_of_a_disabled_addon_are_deleted_if_nobody_modified_them():
     step = planned(disabled(), host(Service=APPLIED, ServiceAccount=APPLIED))
     assert "Service/kube-system/metrics-server" in [each["target"] for each in step.follow_ups]
 
@@ -80,7 +80,7 @@ def test_an_untouched_addon_is_deleted():
     ],
     ids=str,
 )
-def test_one_foreign_object_keeps_the_whole_addon_and_counts_as_in_effect(metadata):
+def test_disabled_addon_is_not_deleted_if_another_tool_manages_any_of_its_objects(metadata):
     cluster = host(Service={**APPLIED, **metadata}, ServiceAccount=APPLIED)
     step = planned(disabled(), cluster)
     assert not [each for each in step.follow_ups if each["target"].startswith("Service")]
@@ -88,7 +88,7 @@ def test_one_foreign_object_keeps_the_whole_addon_and_counts_as_in_effect(metada
     assert verdict(disabled(), Observer(cluster).state).status.value == "in effect"
 
 
-def test_no_command_to_delete_the_objects_of_another_tool_is_printed():
+def test_kubectl_delete_is_not_suggested_for_objects_managed_by_helm():
     found, cluster = (
         disabled("cert_manager_enabled"),
         host(Service={"managedFields": [{"manager": "helm"}]}),
@@ -98,7 +98,7 @@ def test_no_command_to_delete_the_objects_of_another_tool_is_printed():
     assert planning.Effects(found, observed(found, Observer(cluster).state)).removable == {*found}
 
 
-def test_unreadable_objects_are_kept():
+def test_objects_of_a_disabled_addon_are_not_deleted_if_they_cannot_be_read():
     (step,) = planning.Effects(disabled(), {}).attach(
         [Settings(("one",), "cluster")], [*disabled()]
     )
@@ -106,7 +106,9 @@ def test_unreadable_objects_are_kept():
 
 
 @pytest.mark.parametrize(("edit", "deleted"), [("", True), ('ca = "/etc/mine.pem"', False)])
-def test_an_edited_file_is_kept(tmp_path, edit, deleted):
+def test_config_file_of_a_removed_mirror_is_deleted_only_if_it_was_not_edited(
+    tmp_path, edit, deleted
+):
     name, places = "containerd_registries_mirrors", {"containerd_cfg_dir": str(tmp_path)}
     (tmp_path / "certs.d/quay.io").mkdir(parents=True)
     (tmp_path / "certs.d/quay.io/hosts.toml").write_text(f'server = "https://quay.io"\n{edit}')
@@ -119,7 +121,9 @@ def test_an_edited_file_is_kept(tmp_path, edit, deleted):
     ("key", "value", "deleted"),
     [("vm.swappiness", 1, True), ("vm.swappiness", 7, False), ("net.ipv4.ip_forward", 1, False)],
 )
-def test_a_sysctl_key_that_the_user_or_kubespray_sets_is_kept(tmp_path, key, value, deleted):
+def test_removed_sysctl_key_is_deleted_unless_edited_by_hand_or_set_by_kubespray_itself(
+    tmp_path, key, value, deleted
+):
     (tmp_path / "sysctl").write_text(f"{key}={value}\n")
     file = {"sysctl_file_path": str(tmp_path / "sysctl")}
     found = expected({**file, "additional_sysctl": [{"name": key, "value": 1}]}, file)
@@ -127,7 +131,7 @@ def test_a_sysctl_key_that_the_user_or_kubespray_sets_is_kept(tmp_path, key, val
     assert verdict(found, Observer(host()).state).needs_run == deleted
 
 
-def test_the_local_load_balancer_is_kept():
+def test_disabling_the_local_load_balancer_does_not_delete_the_nginx_proxy_manifest():
     name, given = "loadbalancer_apiserver_localhost", {"kube_apiserver_bind_address": "192.0.2.1"}
     found = expected(given, {**given, name: False})[name]
     assert "file" not in [each["action"] for each in found["follow_ups"]]

@@ -128,7 +128,7 @@ def cluster(tmp_path):
     return MockCluster(tmp_path)
 
 
-def test_each_host_finishes_before_the_next_and_the_leader_is_last(cluster):
+def test_hosts_are_maintained_one_at_a_time_with_the_etcd_leader_last(cluster):
     cluster.run(update=True)
     phases = ("drain", "update", "shutdown", "reboot", "verify", "uncordon")
     assert cluster.events == [f"{phase} {host}" for host in "bca" for phase in phases]
@@ -138,7 +138,7 @@ def test_each_host_finishes_before_the_next_and_the_leader_is_last(cluster):
     assert not (cluster.directory / ".k8n/maintain.json").exists()
 
 
-def test_the_order_follows_a_new_leader(cluster):
+def test_hosts_are_reordered_if_the_etcd_leader_changes_during_maintenance(cluster):
     cluster.hooks["reboot b"] = partial(setattr, cluster, "leader", "c")
     assert cluster.run() == "bac"
 
@@ -158,14 +158,16 @@ def test_workers_are_grouped_by_zone_and_dedicated_etcd_hosts_are_not_drained(tm
 
 
 @pytest.mark.parametrize(("hosts", "last"), [("a", "verify a"), ("ab", "uncordon a")])
-def test_node_is_uncordoned_before_its_test_only_in_a_single_node_cluster(tmp_path, hosts, last):
+def test_node_is_uncordoned_before_the_workload_test_only_in_a_single_node_cluster(
+    tmp_path, hosts, last
+):
     cluster = MockCluster(tmp_path, hosts, hosts)
     cluster.run()
     assert (cluster.events[-1], cluster.cordoned) == (last, set())
     assert "etcd then has no quorum" in cluster.output[0]
 
 
-def test_if_required_skips_only_hosts_known_to_need_no_reboot(cluster):
+def test_reboot_if_required_skips_only_hosts_known_to_need_no_reboot(cluster):
     assert (cluster.run(reboot="if_required"), cluster.events) == ("", [])
     cluster.systems["a"]["reboot_required"] = None
     cluster.systems["b"]["reboot_required"] = True
@@ -177,7 +179,7 @@ def test_if_required_skips_only_hosts_known_to_need_no_reboot(cluster):
     )
 
 
-def test_an_update_can_require_the_reboot(cluster):
+def test_host_is_rebooted_if_its_package_update_makes_a_reboot_required(cluster):
     cluster.hooks["update c"] = partial(cluster.systems["c"].update, reboot_required=True)
     cluster.run(reboot="if_required", update=True)
     assert cluster.order("reboot") == "c"
@@ -185,7 +187,9 @@ def test_an_update_can_require_the_reboot(cluster):
 
 @pytest.mark.parametrize("before", ["", "c"])
 @pytest.mark.parametrize("phase", ["drain", "update", "shutdown", "reboot", "verify", "uncordon"])
-def test_resume_repeats_no_reboot_and_keeps_only_preexisting_cordons(cluster, phase, before):
+def test_resumed_maintenance_reboots_no_host_twice_and_leaves_only_preexisting_cordons(
+    cluster, phase, before
+):
     cluster.cordoned = {*before}
     cluster.kill_at(f"{phase} {'a' if before and phase == 'uncordon' else 'c'}", update=True)
     assert "b" not in cluster.run(update=True)
@@ -193,19 +197,19 @@ def test_resume_repeats_no_reboot_and_keeps_only_preexisting_cordons(cluster, ph
     assert cluster.order("update") == ("bcca" if phase == "update" else "bca")
 
 
-def test_changed_options_need_a_restart_that_still_uncordons(cluster):
+def test_changing_options_after_an_interruption_requires_a_restart_that_clears_cordons(cluster):
     cluster.kill_at("drain c")
     assert "-e k8n_maintain_restart=true" in cluster.fails(update=True)
     assert (cluster.run(update=True, restart=True), cluster.cordoned) == ("cba", set())
 
 
-def test_a_limited_resume_keeps_the_rest_of_the_roll(cluster):
+def test_resuming_with_limit_leaves_the_remaining_hosts_for_the_next_run(cluster):
     cluster.kill_at("drain c")
     assert "maintenance of c is unfinished" in cluster.fails(limit="a")
     assert (cluster.run(limit="c"), cluster.run()) == ("c", "a")
 
 
-def test_a_lost_host_stops_the_roll_until_it_is_back(cluster):
+def test_maintenance_stops_if_a_host_does_not_return_from_reboot_and_resumes_once_it_does(cluster):
     cluster.hooks["reboot c"] = partial(cluster.down.add, "c")
     message = cluster.fails()
     assert "etcd: 2 of 3 " in message and "Not started: a. STOPPED: c did not return" in message
@@ -214,7 +218,7 @@ def test_a_lost_host_stops_the_roll_until_it_is_back(cluster):
     assert (cluster.run(), cluster.order("reboot")) == ("ca", "bca")
 
 
-def test_a_resume_does_not_reboot_while_another_member_is_down(cluster):
+def test_resumed_maintenance_does_not_reboot_while_another_etcd_member_is_down(cluster):
     cluster.kill_at("shutdown c")
     cluster.down.add("b")
     assert "c must stay up while another etcd member is unhealthy" in cluster.fails()
@@ -222,14 +226,16 @@ def test_a_resume_does_not_reboot_while_another_member_is_down(cluster):
 
 
 @pytest.mark.parametrize("state", ["not_started", "skipped", "rejected"])
-def test_failed_workload_test_stops_the_roll(cluster, state):
+def test_failed_workload_test_stops_maintenance_and_leaves_the_node_cordoned(cluster, state):
     cluster.hooks["reboot b"] = partial(cluster.traffic.update, b={"state": state})
     assert "b did not pass verification" in cluster.fails()
     assert (cluster.order("drain"), cluster.cordoned) == ("b", {"b"})
 
 
 @pytest.mark.parametrize("namespace", ["pid:[1]", "pid:[4026531836]"])
-def test_the_control_node_is_last_and_rebooted_by_the_user(cluster, namespace):
+def test_host_that_runs_ansible_is_maintained_last_and_must_be_rebooted_manually(
+    cluster, namespace
+):
     cluster.systems["b"].update(boot_id="own", pid_namespace=namespace)
     # A container on the same kernel.
     cluster.systems["c"].update(boot_id="own", pid_namespace="pid:[2]")
@@ -253,7 +259,7 @@ REFUSED = {
 
 
 @pytest.mark.parametrize("message", REFUSED)
-def test_a_refusal_changes_nothing(cluster, message):
+def test_failed_precondition_stops_maintenance_before_any_host_or_file_is_changed(cluster, message):
     cluster.in_pod = True
     REFUSED[message](cluster)
     assert message in cluster.fails(limit="b", update=True)
@@ -268,12 +274,14 @@ def test_a_refusal_changes_nothing(cluster, message):
         {"drain_nodes": "false"},
     ],
 )
-def test_drain_variables_override_a_blocking_budget(cluster, variables):
+def test_drain_variables_let_maintenance_proceed_despite_a_blocking_disruption_budget(
+    cluster, variables
+):
     cluster.drain["forbidden"] = ["default/db"]
     assert cluster.run(limit="b", variables=variables) == "b"
 
 
-def test_all_invalid_variables_are_reported_before_any_child_run(cluster):
+def test_all_invalid_maintenance_variables_are_reported_before_any_playbook_runs(cluster):
     (cluster.directory / "play.yml").write_text("- hosts: all")
     message = cluster.fails(
         reboot=True, max_unavailable=0, tasks="play.yml", variables={"drain_timeout": 5}
@@ -294,7 +302,9 @@ def test_damaged_progress_file_is_not_overwritten(cluster):
 
 
 @pytest.mark.parametrize("next_month", [{}, {"update": True}])
-def test_manually_finished_roll_neither_shortens_nor_blocks_the_next(cluster, next_month):
+def test_maintenance_finished_by_hand_does_not_make_the_next_run_skip_hosts_or_fail(
+    cluster, next_month
+):
     cluster.systems["b"].update(OWN)
     cluster.fails()
     cluster.systems["b"]["boot"] = "2"
@@ -303,13 +313,13 @@ def test_manually_finished_roll_neither_shortens_nor_blocks_the_next(cluster, ne
     assert cluster.order("drain") == "cab" * 2
 
 
-def test_an_abandoned_roll_starts_again_and_removes_its_cordon(cluster):
+def test_maintenance_interrupted_long_ago_starts_over_and_uncordons_the_leftover_node(cluster):
     cluster.kill_at("drain c")
     os.utime(cluster.directory / ".k8n/maintain.json", (0, 0))
     assert (cluster.run(), cluster.cordoned) == ("cba", set())
 
 
-def test_a_worker_that_dies_during_its_turn_can_be_left_out(tmp_path):
+def test_worker_that_dies_during_its_reboot_can_be_skipped_with_k8n_accept_dead(tmp_path):
     cluster = MockCluster(tmp_path, "a", "a", "xyz")
     cluster.hooks["reboot x"] = partial(cluster.down.add, "x")
     cluster.fails()
@@ -318,7 +328,7 @@ def test_a_worker_that_dies_during_its_turn_can_be_left_out(tmp_path):
     assert (cluster.run(variables={"k8n_accept_dead": "x"}), cluster.cordoned) == ("yz", {"x"})
 
 
-def test_a_resume_does_not_drain_while_another_worker_is_down(tmp_path):
+def test_resumed_maintenance_does_not_drain_while_another_worker_is_down(tmp_path):
     cluster = MockCluster(tmp_path, "a", "a", "xyz")
     cluster.kill_at("drain x", limit="x")
     cluster.down.add("z")
@@ -326,7 +336,7 @@ def test_a_resume_does_not_drain_while_another_worker_is_down(tmp_path):
     assert cluster.order("drain") == "x"
 
 
-def test_a_webhook_that_is_pinned_to_the_node_does_not_stop_the_roll(tmp_path):
+def test_admission_webhook_that_is_down_only_during_the_drain_does_not_stop_maintenance(tmp_path):
     cluster = MockCluster(tmp_path, "a", "a", "xy")
     webhook = {
         "kind": "webhooks",

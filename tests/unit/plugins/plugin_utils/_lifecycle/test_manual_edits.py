@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that the live cluster is compared with the real Kubespray's templates, and overrides the record."""
+"""Test the comparison of the live cluster with the real Kubespray's templates and with the state file."""
 
 from __future__ import annotations
 
@@ -71,7 +71,9 @@ def without_address_filters(monkeypatch):
         ),
     ],
 )
-def test_the_printed_variable_keeps_the_edit(path, name, value, variable):
+def test_suggested_inventory_variable_preserves_a_manual_edit_of_a_config_file(
+    path, name, value, variable
+):
     files = {"one": {path: {name: value}}}
     found = manual_edits.find(history({}, {}), files)
     assert [*found.refusals(())] and not [*found.refusals(["manual_edits"])]
@@ -80,7 +82,7 @@ def test_the_printed_variable_keeps_the_edit(path, name, value, variable):
     assert not manual_edits.find(history(pasted, pasted), files).lines
 
 
-def test_old_setting_and_values_computed_at_run_time_are_not_edits():
+def test_previously_deployed_and_run_time_computed_values_are_not_reported_as_edits():
     kubelet = {
         "maxPods": "99",
         "resolvConf": '"/run/systemd/resolve/resolv.conf"',
@@ -91,7 +93,7 @@ def test_old_setting_and_values_computed_at_run_time_are_not_edits():
     assert not manual_edits.find(history({"kubelet_max_pods": 99}, {}), files).lines
 
 
-def test_a_value_from_facts_needs_no_confirmation():
+def test_overwriting_a_value_templated_from_host_facts_needs_no_confirmation():
     given = {"kubelet_config_extra_args": {"podsPerCore": "{{ ansible_processor_vcpus }}"}}
     assert not manual_edits.find(
         history(given, given), {"one": {KUBELET: {"podsPerCore": "4"}}}
@@ -99,7 +101,7 @@ def test_a_value_from_facts_needs_no_confirmation():
 
 
 @pytest.mark.parametrize(("tags", "hosts"), [("apps", []), ("kubelet", ["one"]), ("", ["one"])])
-def test_edit_needs_confirmation_only_if_a_step_writes_the_file(tags, hosts):
+def test_manual_edit_needs_confirmation_only_if_a_plan_step_overwrites_the_file(tags, hosts):
     files = {"one": {KUBELET: {"maxPods": "{{ 6 * 7 }}"}}}
     found = manual_edits.find(history({}, {}), files, [Settings((), "cluster", tags=tags)])
     assert found.hosts == hosts
@@ -117,12 +119,12 @@ def test_edit_needs_confirmation_only_if_a_step_writes_the_file(tags, hosts):
         ("crio_registries", "unused with containerd", False),
     ],
 )
-def test_setting_of_the_wrong_type_blocks_if_it_is_used(name, value, blocks):
+def test_variable_of_the_wrong_type_is_rejected_only_if_this_cluster_uses_it(name, value, blocks):
     found = chosen(**{name: value})
     assert bool([*shapes.find(found.root, found.own("one"), found.values("one"), None)]) is blocks
 
 
-def test_calico_etcd_datastore_must_be_set_before_adding_hosts(tmp_path):
+def test_adding_hosts_is_refused_if_calico_uses_etcd_but_calico_datastore_is_not_set(tmp_path):
     (tmp_path / "etc/cni/net.d").mkdir(parents=True)
     (tmp_path / "etc/cni/net.d/10-calico.conflist").write_text('{"etcd_endpoints": "a"}')
     states = {"one": {"storage": storage_settings.collect({}, tmp_path)}}
@@ -150,7 +152,9 @@ def findings(state, recorded=None, **settings):
         ("containerd_storage_dir", "/srv/c"),
     ],
 )
-def test_live_value_takes_precedence_over_the_record(tmp_path, name, live):
+def test_inventory_setting_is_compared_with_the_live_host_rather_than_the_state_file(
+    tmp_path, name, live
+):
     (tmp_path / "etc/containerd").mkdir(parents=True)
     (tmp_path / "etc/containerd/config.toml").write_text('root = "/srv/c"')
     (tmp_path / "etc/etcd.env").write_text("ETCD_DATA_DIR=/srv/etcd")
@@ -187,11 +191,11 @@ def test_changed_peer_address_in_an_unused_etcd_database_is_reported(tmp_path, l
 @pytest.mark.parametrize(
     ("recorded", "drifts"), [({}, False), ({"/etc/etcd.env": {"ETCD_MAX_WALS": "5"}}, True)]
 )
-def test_etcd_settings_drift_only_once_they_are_recorded(recorded, drifts):
+def test_etcd_env_drift_is_reported_only_if_the_state_file_has_a_baseline_for_it(recorded, drifts):
     assert bool([*drift.judge(recorded, {"/etc/etcd.env": {"ETCD_MAX_WALS": "9"}})]) is drifts
 
 
-def test_a_deleted_line_is_listed_without_a_confirmation():
+def test_line_deleted_from_the_kubelet_config_is_reported_but_needs_no_confirmation():
     given = history({}, {})
     roles = manual_edits.Roles(given.root)
     values = manual_edits.Predictor(roles, given.values("one")).values
@@ -209,7 +213,9 @@ def test_a_deleted_line_is_listed_without_a_confirmation():
         ("--max-wals", "9", "etcd_extra_vars"),
     ],
 )
-def test_printed_variable_keeps_an_edited_etcd_pod_flag(flag, value, variable):
+def test_suggested_inventory_variable_preserves_a_manually_edited_etcd_pod_flag(
+    flag, value, variable
+):
     flags = {"--name": "one", "--listen-metrics-urls": "http://127.0.0.1:2381", flag: value}
     files = {"one": {"/etc/kubernetes/manifests/etcd.yaml": flags}}
     given = {"etcd_deployment_type": "kubeadm"}
@@ -218,7 +224,7 @@ def test_printed_variable_keeps_an_edited_etcd_pod_flag(flag, value, variable):
     assert not manual_edits.find(history(given | pasted, given | pasted), files).lines
 
 
-def test_confirmation_states_whether_the_old_value_was_observed():
+def test_confirmation_message_states_whether_the_old_value_was_read_from_the_host():
     changed = history({"containerd_snapshotter": "native"}, {"containerd_snapshotter": "zfs"})
     risks = [*guard.recorded(changed, True)]
     ((recorded, _fix),) = guard.refusals(risks, ())

@@ -109,7 +109,7 @@ def probe_results(
     return found
 
 
-def test_member_id_that_is_a_template_is_refused() -> None:
+def test_etcd_member_id_that_contains_a_jinja_template_is_refused() -> None:
     """apply would pass the ID to Ansible, which would evaluate it."""
     found = json.loads(
         json.dumps(RECORDED["whole"]).replace(IDS["etcd2"], "{{ lookup('pipe', 'x') }}")
@@ -126,7 +126,9 @@ def titles(made: model.Plan) -> list[str]:
     return [step.title for step in made.steps]
 
 
-def test_old_member_leaves_first_and_new_member_joins_in_a_full_run(tmp_path: Path) -> None:
+def test_replacing_an_etcd_member_removes_the_old_one_before_adding_the_new_one(
+    tmp_path: Path,
+) -> None:
     made = plan(with_members(ONE, HEAD, NEW), ONE, HEAD, NEW)
     assert list(text.lines(made, {})) == [
         "PLAN: 2 steps. Nothing was changed.",
@@ -169,7 +171,7 @@ def test_old_member_leaves_first_and_new_member_joins_in_a_full_run(tmp_path: Pa
     ]
 
 
-def test_interrupted_replacement_resumes_at_the_add_step() -> None:
+def test_interrupted_member_replacement_resumes_with_adding_the_new_member() -> None:
     saved = plan(with_members(ONE, HEAD, NEW), ONE, HEAD, NEW)
     for found in (
         probe_results(without=["etcd2"]),
@@ -188,7 +190,7 @@ def test_removed_member_can_be_added_again() -> None:
     assert titles(plan(inventory, ONE, TWO, HEAD)) == [f"Add {TWO} to etcd"]
 
 
-def test_a_removed_member_does_not_join_with_its_old_data() -> None:
+def test_removed_etcd_member_is_not_added_again_while_it_has_its_old_data() -> None:
     found = {**probe_results(without=["etcd2"]), TWO: without(TWO, up=True).found[TWO]}
     found[TWO]["etcd"]["empty"] = False
     made = plan(with_members(ONE, TWO, HEAD, hosts=HOSTS, found=found), ONE, TWO, HEAD)
@@ -196,7 +198,7 @@ def test_a_removed_member_does_not_join_with_its_old_data() -> None:
     assert "cannot join again with its old data" in made.refused[0][0]
 
 
-def test_downtime_during_a_replacement_is_announced_with_several_api_servers() -> None:
+def test_member_replacement_warns_of_api_downtime_even_with_several_api_servers() -> None:
     inventory = with_members(ONE, HEAD, NEW)
     second = replace(inventory.hosts[ONE], groups=inventory.hosts[HEAD].groups)
     made = plan(replace(inventory, hosts={**inventory.hosts, ONE: second}), ONE, HEAD, NEW)
@@ -226,7 +228,7 @@ def test_live_host_is_reset_only_after_its_etcd_member_is_removed() -> None:
     assert titles(made)[2] == f"Remove the worker {TWO}"
 
 
-def test_members_join_one_after_another_in_one_run() -> None:
+def test_several_new_etcd_members_are_added_in_a_single_plan_step() -> None:
     first = GROUPS["etcd"][:1]
     known = deployed.of_groups({**GROUPS, "etcd": first}, {name: ip(name) for name in HOSTS})
     found = probe_results(without=["etcd2", "etcd3"])
@@ -261,7 +263,7 @@ def test_removing_members_updates_the_etcd_endpoints_on_all_hosts(tmp_path: Path
         (["node-127-0-0-1"], True),
     ],
 )
-def test_api_server_with_outdated_etcd_endpoints_needs_a_step(
+def test_plan_updates_the_api_server_if_its_etcd_servers_flag_is_outdated(
     servers: list[str], told: bool
 ) -> None:
     value = ",".join(f"https://{ip(host)}:2379" for host in servers)
@@ -312,7 +314,7 @@ def test_replacing_several_members_or_reordering_them_is_refused(
     assert made.refused == ((why, fix),)
 
 
-def test_change_is_refused_while_a_remaining_member_is_unhealthy() -> None:
+def test_etcd_membership_change_is_refused_while_a_remaining_member_is_unhealthy() -> None:
     made = plan(with_members(ONE, HEAD, NEW, found=probe_results(silent=[ONE])), ONE, HEAD, NEW)
     assert made.steps == ()
     assert made.refused[0][0] == (
@@ -357,7 +359,7 @@ def test_change_that_would_rename_members_is_refused() -> None:
         ({"etcd_events_cluster_enabled": True}, "separate etcd cluster for events"),
     ],
 )
-def test_settings_with_which_kubespray_cannot_add_a_member_are_refused(
+def test_adding_a_member_is_refused_with_a_separate_access_ip_or_an_etcd_events_cluster(
     variables: dict[str, Any], why: str
 ) -> None:
     made = plan(with_members(ONE, HEAD, NEW, **variables), ONE, HEAD, NEW)
@@ -365,7 +367,7 @@ def test_settings_with_which_kubespray_cannot_add_a_member_are_refused(
     assert why in made.refused[0][0]
 
 
-def test_kubeadm_managed_members_are_not_changed() -> None:
+def test_membership_change_is_refused_for_kubeadm_managed_etcd() -> None:
     found = json.loads(json.dumps(RECORDED["whole"]))
     for host in HOSTS:
         found[host]["etcd"]["urls"] = []
@@ -373,7 +375,7 @@ def test_kubeadm_managed_members_are_not_changed() -> None:
     assert made.refused[0][0] == "plan cannot change the members of kubeadm-managed etcd."
 
 
-def test_member_with_an_unknown_host_is_not_removed() -> None:
+def test_etcd_member_whose_host_is_in_neither_inventory_nor_state_file_is_not_removed() -> None:
     known = record()._replace(hosts=())
     inventory = with_members(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW])
     made = plan(inventory, ONE, HEAD, NEW, known=known)
@@ -405,7 +407,7 @@ def test_live_control_plane_host_cannot_leave_during_a_membership_change() -> No
     )
 
 
-def test_new_nodes_join_in_the_same_run() -> None:
+def test_new_workers_join_in_the_same_kubespray_run_as_new_etcd_members() -> None:
     made = plan(
         with_members(ONE, TWO, HEAD, NEW, OTHER, hosts=[*HOSTS, NEW, OTHER]),
         ONE,
@@ -419,14 +421,14 @@ def test_new_nodes_join_in_the_same_run() -> None:
     assert made.steps[1].effects[-1] == f"New nodes join in the same run: {OTHER}."
 
 
-def test_changed_settings_are_applied_in_the_same_run() -> None:
+def test_changed_settings_are_applied_in_the_kubespray_run_that_adds_an_etcd_member() -> None:
     changed = changes.Changes({"mtu": Reach(None, False)}, {"mtu": HOSTS}, (), ())
     made = plan(with_members(ONE, HEAD, NEW), ONE, HEAD, NEW, changed=changed)
     assert titles(made) == [f"Take {TWO} out of etcd", f"Add {NEW} to etcd"]
     assert made.steps[1].effects[-1] == "The same run applies the changed settings: mtu."
 
 
-def test_interrupted_first_installation_is_not_a_membership_change() -> None:
+def test_membership_change_is_refused_without_a_state_file_from_a_finished_deployment() -> None:
     groups = {"etcd": [ONE, HEAD, NEW], "kube_control_plane": [HEAD]}
     made = planning.make(
         with_members(ONE, HEAD, NEW), {}, None, (), {}, groups, "digest", changes.NOTHING

@@ -56,7 +56,7 @@ def test_unchanged_cluster_has_an_empty_plan() -> None:
     ]
 
 
-def test_new_workers_are_added_together() -> None:
+def test_new_worker_is_added_with_scale_yml_limited_to_that_host() -> None:
     made = planned(cluster([*HOSTS, NEW]))
     assert made.refused == ()
     assert list(text.lines(made, {"Add the worker": 191.4})) == [
@@ -75,7 +75,7 @@ def test_new_workers_are_added_together() -> None:
     [("False", (), ["add"]), ("True", (), ["add"]), ("True", (NEW,), []), ("False", (NEW,), [])],
     ids=["interrupted", "joined", "finished", "ill"],
 )
-def test_partly_added_worker_is_added_again(
+def test_worker_that_joined_but_is_not_in_the_state_file_is_added_again(
     ready: str, known: tuple[str, ...], steps: list[str]
 ) -> None:
     """Kubespray sets labels and taints after a node has joined, when it may be Ready."""
@@ -119,7 +119,7 @@ def test_new_control_plane_host_is_added_by_a_snapshot_and_a_deploy(tmp_path: Pa
     ]
 
 
-def test_host_that_scale_would_skip_is_not_added() -> None:
+def test_new_host_outside_the_kube_node_group_is_refused_because_scale_yml_skips_it() -> None:
     inventory = cluster([*HOSTS, NEW])
     reflector = replace(inventory.hosts[NEW], groups=frozenset({"calico_rr", "k8s_cluster"}))
     made = planned(replace(inventory, hosts={**inventory.hosts, NEW: reflector}))
@@ -135,7 +135,7 @@ def test_host_that_scale_would_skip_is_not_added() -> None:
 
 
 def left_control_plane(name: str = NEW) -> deployed.Deployed:
-    """Return the record of a cluster with one extra control plane host."""
+    """Return the state file data of a cluster with one extra control plane host."""
     groups = {**GROUPS, "kube_node": [*HOSTS, name]}
     groups["kube_control_plane"] = [*GROUPS["kube_control_plane"], name]
     return deployed.of_groups(groups, {host: ip(host) for host in [*HOSTS, name]})
@@ -144,7 +144,9 @@ def left_control_plane(name: str = NEW) -> deployed.Deployed:
 LEFT = block("control_plane_left", f"{NEW}: part of the live cluster's control plane.", "Plan.")
 
 
-def test_control_plane_host_is_removed(tmp_path: Path) -> None:
+def test_removing_a_control_plane_host_takes_a_snapshot_and_updates_the_load_balancers(
+    tmp_path: Path,
+) -> None:
     said = with_worker()
     said[HEAD]["kubernetes"]["nodes"][-1]["roles"] = ["control-plane"]
     known = left_control_plane()
@@ -159,7 +161,7 @@ def test_control_plane_host_is_removed(tmp_path: Path) -> None:
     assert ran[3][1:] == ["--tags", "haproxy,nginx"]
     groups = json.loads(step.files()[Path(".k8n/leaving.yml")])["k8s_cluster"]["children"]
     assert [*groups] == ["kube_node", "kube_control_plane"]
-    # The host has left the cluster, but is still in the record.
+    # The host has left the cluster, but is still in the state file.
     made = planned(cluster(), differences=[LEFT], known=known)
     assert made.refused == (
         (
@@ -188,7 +190,7 @@ def test_no_host_joins_while_a_control_plane_host_leaves() -> None:
     )
 
 
-def test_change_is_refused_while_a_remaining_node_is_unhealthy() -> None:
+def test_adding_a_worker_is_refused_while_an_existing_node_is_not_ready() -> None:
     said = json.loads(json.dumps(RECORDED["whole"]))
     nodes = said[HEAD]["kubernetes"]["nodes"]
     ill = nodes[-1]["name"]
@@ -210,7 +212,7 @@ def test_unreachable_new_host_is_refused() -> None:
     assert next(text.lines(made, {})) == "PLAN: no step can run. See the reasons below."
 
 
-def test_a_worker_that_is_up_is_drained_and_reset() -> None:
+def test_running_worker_removed_from_the_inventory_is_drained_and_reset() -> None:
     made = planned(cluster(found=with_worker()), {NEW: DRAIN}, known=record(NEW))
     (step,) = made.steps
     assert (step.title, step.playbook) == (f"Remove the worker {NEW}", "remove_node")
@@ -221,7 +223,9 @@ def test_a_worker_that_is_up_is_drained_and_reset() -> None:
     )
 
 
-def test_a_worker_that_is_dead_is_forced_out_and_not_waited_for(tmp_path: Path) -> None:
+def test_dead_worker_is_removed_ungracefully_with_a_short_drain_timeout_and_no_reset(
+    tmp_path: Path,
+) -> None:
     made = planned(cluster(found=with_worker("Unknown")), known=record(NEW))
     (step,) = made.steps
     assert step.title == f"Remove the dead worker {NEW}"
@@ -250,7 +254,7 @@ def test_a_worker_that_is_dead_is_forced_out_and_not_waited_for(tmp_path: Path) 
     ],
     ids=["budget", "unknown", "strange", "foreign"],
 )  # fmt: skip
-def test_worker_is_not_removed_if_unknown_or_its_drain_is_unsafe(
+def test_worker_is_not_removed_if_missing_from_the_state_file_or_unsafe_to_drain(
     forecast: dict[str, Any], known: deployed.Deployed, why: str
 ) -> None:
     made = planned(cluster(found=with_worker()), forecast, known=known)
@@ -271,7 +275,7 @@ def test_etcd_member_that_leaves_kube_node_is_not_reset() -> None:
     assert made.refused[0][0].startswith(f"{member} is not removed:")
 
 
-def test_change_is_refused_while_the_etcd_members_are_unknown() -> None:
+def test_adding_a_worker_is_refused_while_the_health_of_etcd_is_unknown() -> None:
     silent = {name: {**RECORDED["whole"][name], "etcd": None} for name in HOSTS}
     made = planned(cluster([*HOSTS, NEW], silent))
     assert made.steps == ()
@@ -298,14 +302,14 @@ def test_renamed_host_is_not_reset_under_its_old_name() -> None:
     )
 
 
-def test_host_data_cannot_inject_lines_into_the_plan() -> None:
+def test_newlines_and_escape_codes_in_pod_names_cannot_inject_lines_into_the_plan() -> None:
     drain = {**DRAIN, "lost": ["a/b\nPLAN: nothing to do.\x1b[2J"]}
     made = planned(cluster(found=with_worker()), {NEW: drain}, known=record(NEW))
     shown = "\n".join(text.lines(made, {}))
     assert "(no controller recreates them): a/b?PLAN: nothing to do.?[2J." in shown
 
 
-def test_plan_is_refused_for_a_blocking_difference_or_without_an_api_server() -> None:
+def test_plan_is_refused_if_the_pod_subnet_changed_or_no_api_server_responds() -> None:
     other = block("cluster_setting_changed", "kube_pods_subnet is another.", "Set it.")
     made = planned(cluster([*HOSTS, NEW]), differences=[other])
     assert (made.steps, made.refused) == ((), (("kube_pods_subnet is another.", "Set it."),))
@@ -321,7 +325,7 @@ def both() -> model.Plan:
     return planned(cluster([*HOSTS, other], said), {NEW: DRAIN}, known=record(NEW))
 
 
-def test_steps_add_first_then_remove_dead_then_live_workers() -> None:
+def test_plan_adds_workers_first_then_removes_dead_workers_and_then_running_ones() -> None:
     """verify requires every inventory host, and evicted pods can move to the new hosts."""
     dead, new = "node-10-107-32-97", "node-10-107-32-98"
     said = with_worker()
@@ -335,7 +339,7 @@ def test_steps_add_first_then_remove_dead_then_live_workers() -> None:
 
 
 def test_control_plane_host_is_removed_before_workers() -> None:
-    """verify runs after each step, and blocks while the record lists a control plane host that has left."""
+    """verify runs after each step, and fails while the state file lists a control plane host that has left."""
     head = "node-10-107-32-98"
     said = with_worker()
     nodes = said[HEAD]["kubernetes"]["nodes"]
@@ -349,7 +353,7 @@ def test_control_plane_host_is_removed_before_workers() -> None:
     ]  # fmt: skip
 
 
-def test_reset_host_that_looks_dead_is_removed_as_planned() -> None:
+def test_interrupted_removal_resumes_as_planned_although_the_reset_node_now_looks_dead() -> None:
     saved, now = (
         planned(cluster(found=with_worker(ready)), {NEW: DRAIN}, known=record(NEW))
         for ready in ("True", "Unknown")
@@ -361,7 +365,7 @@ def test_reset_host_that_looks_dead_is_removed_as_planned() -> None:
     assert saved.remainder_of(now) is None
 
 
-def test_saved_plan_matches_only_its_own_remaining_steps() -> None:
+def test_saved_plan_stays_valid_only_if_the_current_plan_equals_its_last_steps() -> None:
     saved = model.read(both().text())
     assert saved == both()
     assert [step.what for step in saved.steps] == ["add", "remove"]
@@ -377,7 +381,9 @@ def test_saved_plan_matches_only_its_own_remaining_steps() -> None:
 
 
 @pytest.mark.parametrize("what", ["lost", "bound"])
-def test_saved_plan_is_out_of_date_if_more_would_be_lost(what: str) -> None:
+def test_saved_plan_is_out_of_date_if_the_drain_would_now_lose_more_pods_or_volumes(
+    what: str,
+) -> None:
     drain = {**DRAIN, what: ["default/db-0"]}
     saved, now = (
         planned(cluster(found=with_worker()), {NEW: each}, known=record(NEW))
@@ -387,7 +393,7 @@ def test_saved_plan_is_out_of_date_if_more_would_be_lost(what: str) -> None:
     assert saved.remainder_of(model.read(now.text())) == saved
 
 
-def test_the_steps_run_in_order_and_stop_at_the_first_that_fails(tmp_path: Path) -> None:
+def test_plan_steps_run_in_order_and_stop_at_the_first_failure(tmp_path: Path) -> None:
     (tmp_path / ".k8n").mkdir()
     ran: list[list[str]] = []
     said: list[str] = []
@@ -419,7 +425,9 @@ def test_the_steps_run_in_order_and_stop_at_the_first_that_fails(tmp_path: Path)
     assert [*run.times(tmp_path)] == ["Add the worker"]
 
 
-def test_failed_final_check_is_repeated_without_the_step(tmp_path: Path) -> None:
+def test_failed_verification_after_a_step_advises_repeating_only_the_verification(
+    tmp_path: Path,
+) -> None:
     """apply would repeat the whole step, and for an upgrade it would drain every node again."""
     (tmp_path / ".k8n").mkdir()
     said: list[str] = []
@@ -436,7 +444,7 @@ def test_failed_final_check_is_repeated_without_the_step(tmp_path: Path) -> None
     )
 
 
-def test_applied_plan_is_deleted(tmp_path: Path) -> None:
+def test_saved_plan_file_is_deleted_after_a_successful_apply(tmp_path: Path) -> None:
     (tmp_path / ".k8n").mkdir()
     (tmp_path / run.SAVED).write_text(both().text())
     said: list[str] = []
@@ -448,7 +456,7 @@ def test_applied_plan_is_deleted(tmp_path: Path) -> None:
     assert sorted(run.times(tmp_path)) == ["Add the worker", "Remove the worker"]
 
 
-def test_settings_are_applied_with_kubeadm_managed_etcd() -> None:
+def test_setting_changes_are_allowed_on_a_cluster_with_kubeadm_managed_etcd() -> None:
     def with_gates(reach: Reach) -> model.Plan:
         changed = changes.Changes({"gates": reach}, {"gates": HOSTS}, (), ())
         return planned(with_etcd(urls=[]), changed=changed)

@@ -80,7 +80,7 @@ def view(states, backup=Backup.COMPLETE, stopped=(), recorded=True):
 
 
 @pytest.mark.parametrize("backup", Backup)
-def test_plan_has_the_step_that_verify_advises_or_repeats_its_advice(backup):
+def test_plan_and_verify_recommend_the_same_recovery_for_every_combination_of_host_failures(backup):
     for states in product(State, repeat=len(HOSTS)):
         seen = view(dict(zip(HOSTS, states)), backup)
         now, made = seen.situation, planning.first(OTHER, seen)
@@ -98,12 +98,14 @@ def test_plan_has_the_step_that_verify_advises_or_repeats_its_advice(backup):
     ("given", "command"),
     [({"stopped": ETCD[1:]}, "systemctl start"), ({"recorded": False}, "k8n.cluster.snapshot")],
 )
-def test_member_that_cannot_rejoin_gets_an_alternative_command(given, command):
+def test_refusal_to_rejoin_an_etcd_member_suggests_starting_etcd_or_taking_a_snapshot(
+    given, command
+):
     ((_what, fix),) = planning.first(OTHER, view({ETCD[0]: State.DATA_LOST}, **given)).refused
     assert command in fix.commands[0]["line"]
 
 
-def test_plan_shows_that_kubespray_would_replace_the_etcd_ca():
+def test_plan_reports_that_missing_key_files_would_make_kubespray_create_a_new_etcd_ca():
     seen, (step,) = view({}), OTHER.steps
     assert not [*proposal._at_start(step, seen)]
     found = seen.situation.hosts.found
@@ -165,7 +167,7 @@ def test_kubespray_recovery_deletes_etcd_data_if_most_members_are_unhealthy(
 
 
 @needs_kubespray
-def test_kubespray_recovery_deletes_data_before_a_removed_etcdctl_command() -> None:
+def test_kubespray_recovery_still_deletes_etcd_data_before_the_obsolete_etcdctl_restore() -> None:
     """If this test fails, Kubespray has fixed the bug: update situation.advice and etcd_no_leader."""
     tasks = of_role("recover_control_plane/etcd/tasks/recover_lost_quorum.yml")
     (deleted,) = [

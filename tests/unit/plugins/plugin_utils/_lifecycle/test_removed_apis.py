@@ -17,7 +17,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.upgrades im
     ("target", "confirmed", "steps"),
     [("1.35.4", (), 1), ("1.36.0", (), 0), ("1.36.0", ["removed_apis"], 1)],
 )
-def test_upgrade_that_removes_a_requested_api_needs_confirmation(target, confirmed, steps):
+def test_upgrade_that_removes_a_deprecated_api_still_in_use_needs_confirmation(
+    target, confirmed, steps
+):
     series = 'apiserver_requested_deprecated_apis{group="%s",removed_release="%s",resource="things",version="v1"} 1\n'
     results = {
         "one": {

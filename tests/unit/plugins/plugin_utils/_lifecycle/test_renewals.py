@@ -98,7 +98,9 @@ def test_etcd_certificates_are_renewed_by_kubespray_after_a_snapshot(tmp_path: P
         ("/var/lib/kubelet/pki/kubelet-client-current.pem", "The kubelet should have rotated"),
     ],
 )
-def test_certificate_that_no_step_renews_is_reported(path: str, fix: str) -> None:
+def test_expiring_ca_or_kubelet_client_certificate_is_reported_instead_of_renewed(
+    path: str, fix: str
+) -> None:
     made = planned(after(0, found=certificate(HEAD, path, 20)))
     assert made.steps == ()
     ((said, what_to_do),) = made.refused

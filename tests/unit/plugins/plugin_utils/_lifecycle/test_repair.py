@@ -34,7 +34,7 @@ def requested(drifted):
     return changes.NOTHING._replace(repair=drifted)
 
 
-def test_a_repair_is_a_snapshot_and_a_deploy_and_resumes():
+def test_drift_repair_takes_a_snapshot_redeploys_and_can_resume_after_an_interruption():
     saved = planned(cluster(), changed=requested({host: [KUBELET] for host in HOSTS}))
     assert commands(saved.steps[0], [], Path()) == [
         ["k8n.cluster.snapshot"],
@@ -44,7 +44,7 @@ def test_a_repair_is_a_snapshot_and_a_deploy_and_resumes():
     assert rest.remainder_of(model.read(saved.text())) == rest
 
 
-def test_an_edited_manifest_needs_kubeadm_and_a_missing_one_a_manual_command():
+def test_edited_static_pod_manifest_is_repaired_but_a_deleted_one_needs_a_manual_command():
     edited = repair.step({HEAD: [Difference(SCHEDULER, "--v", "is new")]})
     assert edited.variables == {"upgrade_cluster_setup": True}
     gone = [KUBELET, Difference(SCHEDULER, "", "is gone")]
@@ -59,13 +59,13 @@ def test_drift_that_kubespray_does_not_manage_is_not_repaired():
     assert "vm.swappiness" in repair.step({HEAD: [KUBELET, FOREIGN]}).effects[-1]
 
 
-def test_only_the_drifted_node_may_be_not_ready():
+def test_repair_is_allowed_with_a_not_ready_node_only_if_that_node_is_the_drifted_one():
     live = cluster([*HOSTS, NEW], with_worker("False"))
     assert planned(live, known=record(NEW), changed=requested({NEW: [KUBELET]})).steps
     assert not planned(live, known=record(NEW), changed=requested({HEAD: [KUBELET]})).steps
 
 
-def test_a_repair_waits_for_other_steps():
+def test_drift_repair_is_postponed_while_the_plan_has_other_steps():
     changed = requested({HEAD: [KUBELET]})
     made = planned(cluster([*HOSTS, NEW]), changed=changed)
     assert [step.what for step in made.steps] == ["add"]
@@ -74,7 +74,7 @@ def test_a_repair_waits_for_other_steps():
     )
 
 
-def test_outcome_reflects_steps_refusals_and_health():
+def test_plan_outcome_is_no_changes_drifted_unhealthy_changes_or_refused_as_appropriate():
     empty, adding = planned(cluster()), planned(cluster([*HOSTS, NEW]))
     found = [(HEAD, problem([KUBELET]))]
     for outcome, plan, findings in (

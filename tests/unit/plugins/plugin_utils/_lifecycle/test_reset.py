@@ -34,11 +34,13 @@ def no_ci(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize(("answer", "snapshot"), [(b"", True), (b"y", True), (b"n", False)])
-def test_snapshot_is_offered_after_the_name_is_confirmed(answer: bytes, snapshot: bool) -> None:
+def test_etcd_snapshot_is_offered_after_the_user_types_the_cluster_name(
+    answer: bytes, snapshot: bool
+) -> None:
     assert reset.confirmed("prod", None, Display(b"prod", answer)) is snapshot
 
 
-def test_variable_confirms_without_any_prompt() -> None:
+def test_k8n_reset_set_to_the_cluster_name_confirms_the_reset_without_a_prompt() -> None:
     assert reset.confirmed("prod", "prod", Display()) is False
 
 
@@ -57,13 +59,15 @@ def test_variable_confirms_without_any_prompt() -> None:
         ),
     ],
 )
-def test_any_other_name_is_refused(given: object, answer: bytes | Exception, why: str) -> None:
+def test_reset_is_refused_unless_confirmed_with_the_exact_cluster_name(
+    given: object, answer: bytes | Exception, why: str
+) -> None:
     with pytest.raises(RefusedError) as caught:
         reset.confirmed("prod", given, Display(answer))
     assert caught.value.msg == why
 
 
-def test_interrupt_at_the_last_prompt_cancels_the_reset() -> None:
+def test_ctrl_c_at_the_snapshot_prompt_cancels_the_reset() -> None:
     with pytest.raises(RefusedError, match=r"^$") as caught:
         reset.confirmed("prod", None, Display(b"prod", AnsiblePromptInterrupt("x")))
     assert caught.value.msg == "Stopped. Nothing was changed."

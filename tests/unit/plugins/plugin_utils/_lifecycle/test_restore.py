@@ -47,7 +47,7 @@ def refused(asked, saved=None):
     "asked",
     [given(), given(w=BLANK), given(cluster={}), given(INSTALLED, INSTALLED, None, missing=["x"])],
 )
-def test_valid_restore_is_accepted(asked):
+def test_matching_snapshot_is_accepted_for_blank_or_fully_installed_control_plane_hosts(asked):
     assert not refused(asked)
 
 
@@ -71,7 +71,9 @@ def test_valid_restore_is_accepted(asked):
         ),
     ],
 )
-def test_invalid_restore_is_refused_with_a_reason(asked, reason):
+def test_restore_is_refused_for_a_mismatched_snapshot_unreachable_host_or_low_disk_space(
+    asked, reason
+):
     (why,) = refused(asked)
     assert reason in why
 
@@ -85,7 +87,9 @@ def test_invalid_restore_is_refused_with_a_reason(asked, reason):
         (["new", "key"], "secretbox", 1),
     ],
 )
-def test_secrets_must_stay_readable(tmp_path, names, algorithm, count):
+def test_restore_is_refused_if_the_encryption_settings_would_make_secrets_unreadable(
+    tmp_path, names, algorithm, count
+):
     providers = [{"secretbox": {"keys": [{"name": name} for name in names]}}, {"identity": {}}]
     path = tmp_path / "secrets_encryption.yaml"
     path.write_text(json.dumps({"resources": [{"providers": providers}]}))
@@ -93,7 +97,7 @@ def test_secrets_must_stay_readable(tmp_path, names, algorithm, count):
     assert len(refused(asked)) == count
 
 
-def test_no_kubelet_sees_an_empty_api():
+def test_rebuild_restores_etcd_data_before_any_kubelet_can_reach_the_api_server():
     names = [phase.name for phase in phases.rebuild(given())]
     assert names.index("data") < names.index("first")
     asked = given()._replace(settings={"etcd_deployment_type": "kubeadm"})
@@ -103,7 +107,7 @@ def test_no_kubelet_sees_an_empty_api():
 
 
 @pytest.mark.parametrize("failing", range(7))
-def test_a_rebuild_resumes_at_the_failed_phase(tmp_path, failing):
+def test_interrupted_control_plane_rebuild_resumes_at_the_failed_phase(tmp_path, failing):
     asked = given()
     planned = phases.rebuild(asked)
     last = planned[failing].runs[-1]
@@ -119,7 +123,7 @@ def test_a_rebuild_resumes_at_the_failed_phase(tmp_path, failing):
     assert model.STATE.read(tmp_path) is None
 
 
-def test_progress_does_not_apply_to_reinstalled_hosts_or_another_snapshot():
+def test_saved_rebuild_progress_is_ignored_for_reinstalled_hosts_or_another_snapshot():
     saved = model.Progress("1", ("prepare", "keys", "etcd", "data"))
     assert model.rebuild_progress(given(), saved).done == ()
     assert model.rebuild_progress(given(WORKER, WORKER, sha256="2"), saved).done == ()
@@ -128,14 +132,14 @@ def test_progress_does_not_apply_to_reinstalled_hosts_or_another_snapshot():
     ]
 
 
-def test_progress_does_not_apply_if_the_old_hosts_are_back():
+def test_saved_rebuild_progress_is_ignored_if_the_original_control_plane_hosts_return():
     saved = model.Progress("1", ("prepare", "keys", "etcd", "data"))
     assert model.rebuild_progress(given(INSTALLED, INSTALLED), saved) is None
     assert model.rebuild_progress(given(INSTALLED), saved._replace(done=("prepare",))) is None
 
 
 @pytest.mark.parametrize("answer", [None, "other"])
-def test_only_the_cluster_name_confirms(monkeypatch, answer):
+def test_restore_is_refused_unless_confirmed_with_the_cluster_name(monkeypatch, answer):
     monkeypatch.setenv("CI", "1")
     run.confirm("prod", "prod", None)
     with pytest.raises(RefusedError):
@@ -148,7 +152,7 @@ def runs(asked, saved=None):
 
 
 @pytest.mark.parametrize("snapshot", ["1", "2"])
-def test_progress_of_a_finished_rebuild_neither_shortens_nor_blocks_a_restore(snapshot):
+def test_progress_file_left_by_a_finished_rebuild_does_not_affect_a_new_restore(snapshot):
     saved = model.Progress(snapshot, ("prepare", "keys", "etcd", "data", "first", "nodes"))
     asked = given(INSTALLED, INSTALLED)
     assert not refused(asked, saved)
@@ -157,7 +161,7 @@ def test_progress_of_a_finished_rebuild_neither_shortens_nor_blocks_a_restore(sn
 
 @pytest.mark.parametrize("saved", [None, model.Progress("1", ("prepare", "keys", "etcd"))])
 @pytest.mark.parametrize("first", [BLANK, WORKER, REBUILT])
-def test_the_data_of_a_surviving_member_is_never_replaced(first, saved):
+def test_data_of_a_surviving_etcd_leader_is_never_replaced_by_the_snapshot(first, saved):
     assert not [
         run
         for run in runs(given(first, SURVIVOR), saved)
@@ -165,12 +169,12 @@ def test_the_data_of_a_surviving_member_is_never_replaced(first, saved):
     ]
 
 
-def test_keeping_etcd_data_is_refused_if_no_member_has_any():
+def test_restore_that_should_preserve_etcd_data_is_refused_if_no_member_has_data():
     (why,) = refused(given()._replace(replaces_data=False))
     assert "No etcd member has usable data" in why
 
 
-def test_a_new_etcd_starts_only_while_the_api_servers_are_stopped():
+def test_api_servers_are_stopped_before_a_new_empty_etcd_is_installed():
     text = " ".join(
         runs(given({**WORKER, "control_plane": True})._replace(control_plane=["a"], members=["b"]))
     )
@@ -196,7 +200,7 @@ OTHER_KEY = {**INSTALLED, "encryption_keys": ["new"]}
         ),
     ],
 )
-def test_replacing_a_key_must_be_confirmed_by_name(asked, name):
+def test_restore_that_replaces_a_ca_or_the_encryption_key_needs_a_named_confirmation(asked, name):
     ((_why, fix),) = refusals.find(asked, None)
     assert fix.endswith(f"add: -e k8n_confirm={name}")
     assert not refused(asked._replace(confirmed=[name]))
@@ -215,7 +219,7 @@ def test_snapshot_of_another_cluster_is_refused_despite_confirmation():
         (model.Mode.IN_PLACE, REBUILT, True),
     ],
 )
-def test_only_a_restore_that_installs_hosts_records_them_during_an_apply(mode, host, records):
+def test_restore_updates_the_deployed_state_only_if_it_reinstalled_hosts(mode, host, records):
     check = phases.of(given(host, host), mode)[-1].runs[-1]
     assert check[0] == "k8n.cluster.verify"
     assert ("k8n_verify_after_step" in " ".join(check)) == records
@@ -223,7 +227,9 @@ def test_only_a_restore_that_installs_hosts_records_them_during_an_apply(mode, h
 
 @pytest.mark.parametrize("mode", [model.Mode.IN_PLACE, model.Mode.NEW_ETCD, model.Mode.KEEP_DATA])
 @pytest.mark.parametrize(("workers", "records"), [(["w"], True), ([], False)])
-def test_a_restore_leaves_a_new_worker_to_the_unfinished_apply(mode, workers, records):
+def test_restore_does_not_mark_a_worker_from_an_unfinished_apply_as_deployed(
+    mode, workers, records
+):
     groups = {"kube_control_plane": ["a", "b"], "etcd": ["a", "b"], "kube_node": workers}
     record = deployed.of_groups(groups, {"a": "10.0.0.1", "b": "10.0.0.2", "w": "10.0.0.3"})
     check = phases.of(given(REBUILT, SURVIVOR)._replace(record=record), mode)[-1].runs[-1]

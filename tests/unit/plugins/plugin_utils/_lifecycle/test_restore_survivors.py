@@ -61,7 +61,9 @@ def encrypted(tmp_path, provider="secretbox"):
 
 @pytest.mark.parametrize("provider", VALUES)
 @pytest.mark.parametrize("key", [KEY, b"x" * 32, b"short"])
-def test_the_key_is_tried_on_the_newest_value(tmp_path, provider, key):
+def test_restore_is_refused_unless_the_key_decrypts_the_newest_secret_in_the_etcd_data(
+    tmp_path, provider, key
+):
     path, member = tmp_path / "secrets_encryption.yaml", encrypted(tmp_path, provider)
     keys = f"keys: [{{name: key, secret: {base64.b64encode(key).decode()}}}]"
     path.write_text(f"resources: [providers: [{provider}: {{{keys}}}]]")
@@ -75,7 +77,9 @@ def test_the_key_is_tried_on_the_newest_value(tmp_path, provider, key):
 @pytest.mark.parametrize(
     ("name", "mode"), [("etcd_data", "REBUILD"), ("unreadable_data", "KEEP_DATA")]
 )
-def test_missing_key_can_be_overridden_by_a_confirmation(tmp_path, name, mode):
+def test_restore_without_the_encryption_key_proceeds_only_after_explicit_confirmation(
+    tmp_path, name, mode
+):
     asked = given(b=encrypted(tmp_path))
     assert refused(asked)
     asked = asked._replace(confirmed=[name])
@@ -83,13 +87,13 @@ def test_missing_key_can_be_overridden_by_a_confirmation(tmp_path, name, mode):
     assert model.mode(asked, model.rebuild_progress(asked, None)).name == mode
 
 
-def test_missing_encryption_config_is_not_replaced_with_another_key(tmp_path):
+def test_restore_is_refused_if_etcd_has_encrypted_secrets_but_the_api_server_has_no_key(tmp_path):
     server = {**encrypted(tmp_path), **INSTALLED, "encryption_keys": []}
     (why,) = refused(given(server, server)._replace(replaces_data=False))
     assert "could not read the Secrets" in why
 
 
-def test_encryption_prefix_inside_a_value_is_not_encrypted_data(tmp_path):
+def test_config_map_that_mentions_the_k8s_enc_prefix_is_not_mistaken_for_encrypted_data(tmp_path):
     notes = entry(b"configmaps/a/notes", PLAIN * 3 + b"look for k8s:enc:aescbc:v1:key1: in etcd")
     assert not refused(given(b=survivor(tmp_path, notes)))
 
@@ -105,7 +109,7 @@ def test_encryption_prefix_inside_a_value_is_not_encrypted_data(tmp_path):
         ("1.34.3", "1.34.3", "1.34.3"),
     ],
 )
-def test_kubernetes_version_that_conflicts_with_the_data_is_refused(
+def test_restore_is_refused_if_kube_version_conflicts_with_the_surviving_etcd_data(
     tmp_path, stored, kubelet, found
 ):
     key = b"configmaps/kube-system/kubeadm-config"
@@ -117,7 +121,7 @@ def test_kubernetes_version_that_conflicts_with_the_data_is_refused(
 
 
 @pytest.mark.parametrize("stored", ["1.34.3", "1.35.4"])
-def test_restore_during_an_upgrade_installs_the_version_of_the_data(tmp_path, stored):
+def test_restore_during_an_upgrade_installs_the_kubernetes_version_found_in_etcd(tmp_path, stored):
     asked = given(
         b={
             **SURVIVOR,

@@ -87,7 +87,9 @@ def test_removing_a_runtime_that_is_in_use_needs_confirmation(
         (Settings(("a",), "cluster", tags="kubelet"), False),
     ],
 )
-def test_a_plan_shows_the_refusal_if_a_step_reaches_the_host(step, stops):
+def test_plan_refuses_to_replace_a_running_docker_only_if_a_step_installs_the_runtime_there(
+    step, stops
+):
     found = runtimes.inspected(
         {
             "a": {"inspection": {"manager": "containerd", "lines": ["running docker"]}},

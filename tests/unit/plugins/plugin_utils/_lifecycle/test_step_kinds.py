@@ -67,7 +67,7 @@ class Reboot(Step):
         return "Check the console."
 
 
-def test_new_step_kind_needs_only_its_class_and_a_list_entry(monkeypatch, tmp_path):
+def test_new_type_of_plan_step_works_with_only_a_class_and_a_registry_entry(monkeypatch, tmp_path):
     monkeypatch.setattr(kinds, "KINDS", [*kinds.KINDS, Reboot])
     refused = planned(cluster())
     assert (refused.steps, refused.refused) == ((), (("No spare node.", "Add one."),))
@@ -87,13 +87,13 @@ def test_new_step_kind_needs_only_its_class_and_a_list_entry(monkeypatch, tmp_pa
     assert [*run.times(tmp_path)] == ["Add the worker", "Reboot ..."]
 
 
-def test_each_step_file_is_one_listed_kind():
+def test_every_module_in_a_steps_package_is_registered_as_exactly_one_step_type():
     files = Path(kinds.__file__).parent.rglob("steps/[a-z]*.py")
     assert sorted(path.stem for path in files) == sorted(kind.what for kind in kinds.KINDS)
 
 
 @pytest.mark.parametrize("case", RELEASED, ids=lambda case: case["steps"][0][1])
-def test_a_released_plan_loads_and_runs_the_same_commands(case):
+def test_plan_saved_by_an_earlier_release_loads_and_runs_equivalent_commands(case):
     saved = model.read(case["file"])
     assert json.loads(saved.text()) == json.loads(case["file"])
     assert [
@@ -108,6 +108,6 @@ def test_a_released_plan_loads_and_runs_the_same_commands(case):
     ("old", "new", "cause"),
     [('"what": "', '"what": "x', "unknown kind"), ('"tags"', '"other"', "'tags' is missing")],
 )
-def test_an_invalid_step_is_refused(old, new, cause):
+def test_saved_plan_with_an_unknown_step_type_or_a_missing_field_is_rejected(old, new, cause):
     with pytest.raises(StateError, match=cause):
         model.read(RELEASED[0]["file"].replace(old, new))

@@ -115,7 +115,9 @@ def head(**changes: Any) -> dict[str, Any]:
 LAST = RECORDED["whole"][HEAD]["kubernetes"]["nodes"][-1]["name"]
 
 
-def test_upgrade_plan_lists_what_it_interrupts(tmp_path: Path) -> None:
+def test_upgrade_plan_lists_api_downtime_drained_nodes_and_pods_that_lose_data(
+    tmp_path: Path,
+) -> None:
     what_it_settles = [
         block("kubespray_changed", "Another one.", "Use it."),
         block("kubernetes_version_differs", "Another one.", "Use it."),
@@ -165,7 +167,7 @@ def test_upgrade_plan_lists_what_it_interrupts(tmp_path: Path) -> None:
     ]
 
 
-def test_each_outdated_etcd_member_gets_its_own_run(tmp_path: Path) -> None:
+def test_each_outdated_etcd_member_is_upgraded_in_a_separate_kubespray_run(tmp_path: Path) -> None:
     done, *old = HOSTS
     said = json.loads(json.dumps(RECORDED["whole"][done]))
     said["etcd"]["status"]["version"] = RELEASE.etcd
@@ -201,7 +203,9 @@ def test_upgrade_without_workers_ends_with_a_kube_proxy_run(tmp_path: Path) -> N
 
 
 @pytest.mark.parametrize(("etcd", "end"), [("3.6.12", "."), ("3.7.1", " (this happens twice).")])
-def test_single_etcd_member_causes_api_downtime(etcd: str, end: str) -> None:
+def test_upgrade_plan_warns_of_api_downtime_if_etcd_has_a_single_member(
+    etcd: str, end: str
+) -> None:
     found = json.loads(json.dumps(RECORDED["whole"]))
     its = found[HEAD]["etcd"]
     its["members"] = [each for each in its["members"] if each["id"] == its["status"]["member"]]
@@ -341,7 +345,7 @@ def test_no_upgrade_begins_while_an_etcd_member_or_a_host_is_down() -> None:
         ("3.5.26", {"v2_keys": None}, "the keys of its v2 store"),
     ],
 )
-def test_upgrade_is_refused_if_a_member_did_not_report_its_state(
+def test_upgrade_is_refused_if_an_etcd_member_did_not_report_its_version_or_v2_keys(
     version: str, untold: dict[str, None], what: str
 ) -> None:
     found = json.loads(json.dumps(RECORDED["whole"]))
@@ -381,7 +385,7 @@ def test_no_upgrade_begins_if_a_drain_would_fail_or_cannot_be_predicted() -> Non
     )
 
 
-def test_etcd_too_old_for_kubespray_is_refused_before_the_upgrade() -> None:
+def test_upgrade_is_refused_if_etcd_is_older_than_the_new_kubespray_requires() -> None:
     made = planned(release=RELEASE._replace(etcd_from=["3.5.26", "3.6.11"]))
     ((what, fix),) = made.refused
     hosts = ", ".join(f"{host} (3.6.10)" for host in HOSTS)
@@ -409,7 +413,7 @@ def test_settings_that_the_new_release_cannot_use_are_refused() -> None:
     ("levels", "steps", "is_said"),
     [({}, 0, True), ({"variable_unread": "warn"}, 2, True), ({"variable_unread": "off"}, 2, False)],
 )
-def test_stale_variable_blocks_unless_its_level_is_lowered(
+def test_variable_unused_by_the_new_kubespray_blocks_the_upgrade_unless_set_to_warn_or_off(
     levels: dict[str, str], steps: int, is_said: bool
 ) -> None:
     stale = warn("variable_unread", "ingress_nginx_enabled is set.", "Remove it.")
@@ -418,7 +422,7 @@ def test_stale_variable_blocks_unless_its_level_is_lowered(
     assert (stale["message"] in made.text()) is is_said
 
 
-def test_keys_in_the_v2_store_are_refused_once() -> None:
+def test_upgrade_is_refused_with_one_error_if_the_etcd_v2_store_still_has_keys() -> None:
     ((what, fix),) = planned(with_etcd(v2_keys=["calico", "coreos.com"])).refused
     assert what == (
         "etcd 3.7.1 does not start with keys in the v2 store: calico, coreos.com. Kubernetes does not use them."
@@ -428,13 +432,13 @@ def test_keys_in_the_v2_store_are_refused_once() -> None:
     assert planned(with_etcd(v2_keys=["calico"]), RELEASE._replace(etcd="3.5.26")).refused == ()
 
 
-def test_kubeadm_upgrades_its_own_etcd() -> None:
+def test_kubeadm_managed_etcd_gets_no_separate_upgrade_step() -> None:
     made = planned(with_etcd(urls=[]))
     assert ([step.what for step in made.steps], made.refused) == (["upgrade"], ())
     assert "kubeadm may restart the etcd pods, one at a time." in made.steps[0].effects
 
 
-def test_upgrade_applies_changed_settings_and_keeps_their_refusals() -> None:
+def test_upgrade_applies_changed_settings_and_reports_those_it_cannot_apply() -> None:
     stays = ("registry_enabled is off, and what it has made stays.", "Delete it by hand.")
     reached = {"kubelet_max_pods": Reach(frozenset({"node"}), False)}
     made = planned(changed=changes.Changes(reached, {}, (), (stays,)))
@@ -444,7 +448,7 @@ def test_upgrade_applies_changed_settings_and_keeps_their_refusals() -> None:
     assert made.refused == (stays,)
 
 
-def test_interrupted_upgrade_matches_its_saved_plan(tmp_path: Path) -> None:
+def test_saved_upgrade_plan_stays_valid_after_some_nodes_were_upgraded(tmp_path: Path) -> None:
     saved = planned(forecast={**dict.fromkeys(HOSTS, QUIET), LAST: LOSING})
     now = planned(cluster(found=head(version="v1.36.0")))
     assert f"An interrupted upgrade resumes: Kubernetes 1.36.0 is already on {LAST}." in (

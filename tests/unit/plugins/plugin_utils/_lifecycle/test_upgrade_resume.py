@@ -52,14 +52,18 @@ def executed(plan, folder, failures=0, **report):
     return run.execute(model.read(plan.text()).steps, [], folder, call, print), drains, uncordoned
 
 
-def test_resume_skips_finished_nodes_and_keeps_the_users_cordon(tmp_path):
+def test_resumed_upgrade_skips_finished_nodes_and_leaves_a_manually_cordoned_node_cordoned(
+    tmp_path,
+):
     plan = resumed(operation.Upgrade(done=[HEAD], waves=ORDER), [HEAD, ONE], [ONE, TWO], [ONE])
     assert plan.remainder_of(model.read(planned(release=SAME_ETCD).text())) == plan
     assert executed(plan, tmp_path) == (0, [f"{ONE},{TWO}"], [ONE])
 
 
 @pytest.mark.parametrize(("targets", "upgraded"), [({}, []), ({HEAD: "other settings"}, [HEAD])])
-def test_recorded_progress_alone_skips_no_node(tmp_path, targets, upgraded):
+def test_node_marked_done_is_upgraded_again_if_its_version_is_old_or_its_settings_changed(
+    tmp_path, targets, upgraded
+):
     assert executed(resumed(operation.Upgrade(targets, [HEAD], ORDER), upgraded), tmp_path)[1] == [
         "all"
     ]
@@ -78,7 +82,9 @@ def test_recorded_progress_alone_skips_no_node(tmp_path, targets, upgraded):
         (operation.Upgrade(waves=[[HEAD]], done=[HEAD]), "3.6.10", False),
     ],
 )
-def test_the_preparation_is_skipped_only_with_evidence(tmp_path, earlier, etcd, skips):
+def test_resumed_upgrade_skips_host_preparation_only_if_it_provably_finished_earlier(
+    tmp_path, earlier, etcd, skips
+):
     plan, words = resumed(earlier, [HEAD], release=RELEASE._replace(etcd=etcd)), []
     run.execute(plan.steps, [], tmp_path, lambda command: words.extend(command) or 0, print)
     assert "k8n.cluster.adopt" in words
@@ -97,32 +103,38 @@ def test_the_preparation_is_skipped_only_with_evidence(tmp_path, earlier, etcd, 
         ({"import_playbook": "other.yml"}, []),
     ],
 )
-def test_tags_are_used_only_if_they_select_all_remaining_work(tmp_path, last, tags):
+def test_upgrade_resumes_by_tags_only_if_every_role_after_the_first_drain_is_tagged(
+    tmp_path, last, tags
+):
     plays = [{"roles": [{"role": each, "tags": each}]} for each in ("preinstall", "pre-upgrade")]
     (tmp_path / "playbooks").mkdir()
     (tmp_path / "playbooks/upgrade_cluster.yml").write_text(json.dumps([*plays, last]))
     assert upgrade_tags.from_first_drain(tmp_path) == tags
 
 
-def test_another_node_that_is_not_ready_still_blocks():
+def test_resume_is_refused_if_a_node_that_was_not_being_upgraded_is_not_ready():
     assert not resumed(operation.Upgrade(waves=ORDER), not_ready=[TWO]).steps
 
 
 @pytest.mark.parametrize(
     ("late", "failures", "code", "runs"), [(True, 1, 0, 2), (True, 9, 2, 3), (False, 1, 2, 1)]
 )
-def test_only_a_late_health_check_is_retried(tmp_path, late, failures, code, runs):
+def test_failed_upgrade_is_retried_only_if_the_kubeadm_health_check_timed_out(
+    tmp_path, late, failures, code, runs
+):
     found = executed(planned(release=SAME_ETCD), tmp_path, failures, health_check={"late": late})
     assert found == (code, ["all"] * runs, [HEAD] * min(runs, failures))
 
 
-def test_cordon_set_after_the_cleanup_is_kept(tmp_path):
+def test_node_cordoned_by_the_user_after_a_failed_upgrade_is_not_uncordoned_on_resume(tmp_path):
     executed(planned(release=SAME_ETCD), tmp_path, 1, health_check={})
     assert executed(resumed(operation.read(tmp_path).upgrade, cordoned=[HEAD]), tmp_path)[2] == []
 
 
 @pytest.mark.parametrize(("nodes", "waves"), [(2, [ONE, TWO]), (3, [f"{ONE},{TWO}"])])
-def test_waves_use_the_current_pod_placement(tmp_path, nodes, waves):
+def test_workers_are_regrouped_for_draining_by_the_pod_placement_at_apply_time(
+    tmp_path, nodes, waves
+):
     plan = planned(release=SAME_ETCD, limits=[2])
     assert f"Wave 1: {ONE}, {TWO}" in plan.steps[0].effects
     forecast = {"nodes": {host: {**QUIET, "spread": {"web": nodes}} for host in HOSTS}}
@@ -132,12 +144,12 @@ def test_waves_use_the_current_pod_placement(tmp_path, nodes, waves):
 @pytest.mark.parametrize(
     ("newest", "pins"), [(False, ["1.34.3", "3.5.33"]), (True, ["1.35.4", "3.6.10"])]
 )
-def test_lost_host_gets_versions_compatible_with_the_other_hosts(newest, pins):
+def test_host_rebuilt_during_an_upgrade_gets_versions_that_the_other_hosts_run(newest, pins):
     remaining = Remaining(["1.35.4", None, "1.34.3", "9.9.{{ x }}"], ["3.6.10", "", "3.5.33"])
     assert [*remaining.pins(newest, newest).values()] == pins
 
 
-def test_only_a_dead_worker_is_left_out(tmp_path):
+def test_k8n_accept_dead_lets_the_upgrade_skip_a_dead_worker_but_not_a_healthy_host(tmp_path):
     def without(*dead):
         inventory = cluster([*HOSTS, NEW], found=with_worker(ready="Unknown"))
         return planned(

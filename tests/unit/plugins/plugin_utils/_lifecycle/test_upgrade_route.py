@@ -74,7 +74,7 @@ def mistakes(folder: Path, **given: str) -> list[str]:
         ("v2.12.0", f"v2.12.0@{'f' * 40}", ("v2.12.0",)),
     ],
 )
-def test_path_visits_each_minor_release(
+def test_upgrade_path_includes_the_newest_patch_of_every_intermediate_minor_release(
     folder: Path, made_by: str, wanted: str, tags: tuple[str, ...]
 ) -> None:
     found = find(folder, made_by, wanted)
@@ -92,7 +92,7 @@ def test_recorded_kubernetes_version_is_ignored_after_a_manual_upgrade(
 
 
 def installed(folder: Path, kind: str, place: str) -> None:
-    """Write the release record as the controller role does."""
+    """Write release.json as the controller role does."""
     release = folder / ".k8n" / "controller" / "r"
     release.mkdir(parents=True)
     (release.parent / "current").symlink_to("r")
@@ -101,7 +101,7 @@ def installed(folder: Path, kind: str, place: str) -> None:
     (release / "release.json").write_text(json.dumps(record))
 
 
-def test_source_defaults_to_that_of_the_installed_release(folder: Path) -> None:
+def test_git_repository_defaults_to_the_one_that_kubespray_was_installed_from(folder: Path) -> None:
     assert find(folder, source="").source == collection.SOURCE
     installed(folder, "tag", "/srv/k.git")
     assert find(folder, source="").source == "/srv/k.git"

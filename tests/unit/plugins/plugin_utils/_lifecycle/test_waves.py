@@ -31,12 +31,12 @@ def test_each_host_is_drained_once_and_no_wave_takes_down_a_whole_workload(seed)
     ]
 
 
-def test_waves_fill_up_with_later_hosts_and_an_unknown_host_is_drained_alone():
+def test_drain_groups_separate_replicas_and_a_host_with_unknown_pods_is_drained_alone():
     known = {"a": {"web": 2, "db": 1}, "b": {"web": 2}, "d": {"mail": 1}, "e": {}}
     assert [*map("".join, waves.chosen("abcde", [2], known))] == ["ad", "be", "c"]
 
 
-def test_the_forecast_counts_only_ready_replicas():
+def test_drain_prediction_ignores_unready_replicas_and_daemon_set_pods():
     def pod(name, node, ready="True", kind="StatefulSet"):
         owner = {"kind": kind, "name": name[:-1], "controller": True}
         return drain.keep_pod(
