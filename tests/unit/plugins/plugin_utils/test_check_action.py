@@ -9,11 +9,11 @@ from ansible_collections.k8n.cluster.plugins.module_utils._arguments import PROB
 from ansible_collections.k8n.cluster.plugins.plugin_utils._check_action import validate
 
 
-def test_options_get_their_defaults():
+def test_omitted_module_options_get_their_default_values():
     assert validate(SUDO, {}) == ({"samples": 3, "timeout": 30.0, "slow_seconds": 2.0}, [])
 
 
-def test_suboptions_get_their_defaults():
+def test_omitted_nested_module_options_get_their_default_values():
     options, mistakes = validate(PROBE, {"sudo": {"samples": "5"}, "latency": None})
 
     assert mistakes == []
@@ -78,7 +78,7 @@ def test_all_invalid_options_are_reported_together():
     ]
 
 
-def test_numbers_inside_settings_are_not_validated_as_options():
+def test_zero_inside_the_settings_option_is_not_rejected_as_a_non_positive_number():
     options, mistakes = validate(PROBE, {"settings": {"network": {"mtu": 0}}})
 
     assert mistakes == []

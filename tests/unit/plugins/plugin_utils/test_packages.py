@@ -34,13 +34,13 @@ def cycles(pairs: list[tuple[str, str]]) -> Any:
     return SITE["cycles"](SITE["between"](pairs))
 
 
-def test_package_order_lists_exactly_the_existing_packages() -> None:
+def test_declared_package_order_lists_exactly_the_directories_in_plugin_utils() -> None:
     folders = {path.relative_to(PLUGIN_UTILS).parts[0] for path in PLUGIN_UTILS.rglob("*/*.py")}
     assert folders == set(ORDER)
 
 
 @pytest.mark.parametrize("name", ORDER)
-def test_package_imports_only_from_lower_packages(name: str) -> None:
+def test_package_imports_only_from_packages_earlier_in_the_declared_order(name: str) -> None:
     higher = ORDER[ORDER.index(name) + 1 :]
     assert [
         f"{importer} imports {imported}"
@@ -68,7 +68,7 @@ def test_no_import_cycle_between_modules(package: Path) -> None:
     assert cycles(IMPORTS[package]) == []
 
 
-def test_only_action_base_classes_are_outside_packages() -> None:
+def test_each_top_level_file_in_plugin_utils_defines_exactly_one_action_base_class() -> None:
     loose = {
         path: ast.parse(path.read_text(encoding="utf-8")) for path in PLUGIN_UTILS.glob("*.py")
     }
@@ -112,7 +112,7 @@ def test_relative_imports_resolve_to_files_inside_the_package(package: Path) -> 
     ] == []
 
 
-def test_peer_agent_is_self_contained() -> None:
+def test_network_test_agent_imports_nothing_from_ansible_or_this_collection() -> None:
     """The file is sent unchanged to hosts whose Python does not have this collection."""
     tree = ast.parse((MODULE_UTILS / "_peer_agent.py").read_text(encoding="utf-8"))
     modules = [
@@ -131,7 +131,7 @@ def test_package_diagram_and_table_match_the_imports() -> None:
     assert "docs/images/packages.svg" in page
 
 
-def test_sudo_walkthrough_links_few_existing_files() -> None:
+def test_sudo_walkthrough_in_architecture_md_links_at_most_20_files_that_all_exist() -> None:
     found = SUDO.search((ROOT / "ARCHITECTURE.md").read_text(encoding="utf-8"))
     assert found is not None
     files = re.findall(r"\]\(([\w/.]+)\)", found[1])
@@ -154,7 +154,9 @@ def test_sudo_walkthrough_links_few_existing_files() -> None:
         ("import os\nfrom pathlib import Path", []),
     ],
 )
-def test_relative_imports_are_resolved(tmp_path: Path, line: str, imported: list[str]) -> None:
+def test_import_scanner_resolves_relative_imports_to_module_names(
+    tmp_path: Path, line: str, imported: list[str]
+) -> None:
     for name in ("_a/b", "_a/c", "_d/e"):
         path = tmp_path / f"{name}.py"
         path.parent.mkdir(exist_ok=True)
@@ -172,7 +174,9 @@ def test_relative_imports_are_resolved(tmp_path: Path, line: str, imported: list
         (["ab", "ba", "cd", "dc", "bc"], [["a", "b"], ["c", "d"]]),
     ],
 )
-def test_import_cycles_are_detected(pairs: list[str], found: list[list[str]]) -> None:
+def test_import_scanner_finds_every_group_of_modules_that_form_a_cycle(
+    pairs: list[str], found: list[list[str]]
+) -> None:
     assert cycles([(pair[0], pair[1]) for pair in pairs]) == found
 
 

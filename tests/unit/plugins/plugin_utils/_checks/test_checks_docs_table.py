@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.registry impor
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
 
 
-def test_every_check_is_well_formed() -> None:
+def test_every_check_has_a_valid_id_severity_scope_and_title() -> None:
     for name, check in REGISTRY.items():
         assert re.fullmatch(r"[a-z][a-z0-9_]+", name), name
         assert check.severity in ("block", "warn"), name

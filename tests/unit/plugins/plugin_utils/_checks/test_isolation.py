@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A crash or timeout is reported as such, affects only its own checks, and blocks if one of them could block."""
+"""Tests that a crash or timeout affects only the checks involved, and blocks if one of those checks could block."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def failed(findings, kind="check_crashed"):
     ]
 
 
-def test_a_crash_is_reported_as_our_bug_without_the_exception_text():
+def test_crash_in_a_check_is_reported_as_an_internal_bug_without_the_exception_text():
     line = crash.__code__.co_firstlineno + 1
     reason = f"Internal error, a bug in k8n.cluster: KeyError at _checks/test_isolation.py:{line}."
     assert list(isolation.isolated("swap_on", crash)) == [
@@ -89,7 +89,9 @@ def test_a_crash_is_reported_as_our_bug_without_the_exception_text():
         (["swap_on"], {"check_crashed": "warn", "check_timed_out": "warn"}, ["warn"]),
     ],
 )
-def test_the_severity_follows_the_affected_checks(report, ids, configured, expected):
+def test_crash_or_timeout_blocks_only_if_one_of_the_affected_checks_could_block(
+    report, ids, configured, expected
+):
     judged = Judged().add((), report(ids, "text from a host. Not checked: apt_locked"))
     assert [each["severity"] for each in levels.apply(judged, configured).problems] == expected
 
@@ -113,7 +115,9 @@ def test_crash_is_reported_for_every_host_with_affected_checks():
     ("function", "name"),
     [("_os", "os_unsupported"), ("_memory", "memory_low"), ("_swap", "swap_on")],
 )
-def test_other_host_checks_keep_their_results_after_a_crash(monkeypatch, function, name):
+def test_crash_in_one_host_check_does_not_change_the_results_of_the_others(
+    monkeypatch, function, name
+):
     answer = Answer(True, None, {"system": {**collect.system.collect({}), "cpus": 1}}, {})
     before = judge.judge(answer, HOST)
     monkeypatch.setattr(system, function, crash)
@@ -125,7 +129,7 @@ def test_other_host_checks_keep_their_results_after_a_crash(monkeypatch, functio
     assert set(after.passed) == set(before.passed) - {name}
 
 
-def test_a_check_whose_request_crashed_does_not_pass(monkeypatch):
+def test_crash_while_building_the_data_request_for_a_check_is_reported_as_blocking(monkeypatch):
     monkeypatch.setattr(ports, "wants", crash)
     assert "ports" not in judge.wants(HOST)
     judged = judge.judge(Answer(True, None, {"ports": {"taken": []}}, {}), HOST)
@@ -133,7 +137,7 @@ def test_a_check_whose_request_crashed_does_not_pass(monkeypatch):
 
 
 @pytest.mark.parametrize("name", collect.PARTS)
-def test_a_crash_of_any_collector_is_reported(name):
+def test_crash_in_any_data_collector_on_the_host_is_reported_and_its_checks_do_not_pass(name):
     answer = take(collect.collect({}, {name: collect.Part(crash)}), collect.PARTS)
     judged = judge.judge(answer, HOST)
 
@@ -142,7 +146,7 @@ def test_a_crash_of_any_collector_is_reported(name):
     assert "hunter2" not in str(judged)
 
 
-def test_a_timeout_of_all_collectors_is_one_blocking_problem():
+def test_timeout_of_the_whole_data_collection_on_a_host_yields_one_blocking_finding():
     judged = judge.judge(Answer(False, None, {}, {"": f"{failures.TIMEOUT}too slow"}), HOST)
 
     ((severity, ids),) = failed(judged.problems, "check_timed_out")
@@ -150,7 +154,7 @@ def test_a_timeout_of_all_collectors_is_one_blocking_problem():
     assert {"firewall_active", *(each.id for each in (*clones.CHECKS, *subnets.CHECKS))} <= set(ids)
 
 
-def test_timeouts_in_the_kubeadm_state_block():
+def test_timeout_while_reading_the_kubeadm_state_or_component_versions_blocks():
     timeouts = {"initialized": "slow", "versions": "slow"}
     state = defaultdict(
         bool, ran=True, without_network=True, versions={"etcd": None}, timeouts=timeouts
@@ -162,7 +166,7 @@ def test_timeouts_in_the_kubeadm_state_block():
     ]
 
 
-def test_checks_between_hosts_are_isolated(monkeypatch):
+def test_crash_in_one_cross_host_check_does_not_stop_the_others(monkeypatch):
     monkeypatch.setattr(subnets, "judge", crash)
     monkeypatch.setattr(sizes, "judge", crash)
 
@@ -173,7 +177,7 @@ def test_checks_between_hosts_are_isolated(monkeypatch):
     assert failed(result["cluster"]["problems"]) == [("block", [each.id for each in sizes.CHECKS])]
 
 
-def test_control_node_checks_are_isolated(monkeypatch):
+def test_crash_in_one_control_node_check_does_not_stop_the_others(monkeypatch):
     monkeypatch.setattr(versions, "_python", crash)
     monkeypatch.setattr(run.localhost, "problem", crash)
 
@@ -184,13 +188,13 @@ def test_control_node_checks_are_isolated(monkeypatch):
     assert failed(run.check_hosts({"all": []}, {})) == [("block", ["localhost_in_inventory"])]
 
 
-def test_crash_in_shared_control_node_setup_blocks(monkeypatch):
+def test_crash_while_locating_kubespray_blocks_and_no_control_node_check_passes(monkeypatch):
     monkeypatch.setattr(resolved.collection, "find", crash)
     _values, judged = resolved.check(None, {}, {})
     assert (failed(judged.problems)[0][0], judged.passed) == ("block", [])
 
 
-def test_settings_checks_are_isolated(monkeypatch):
+def test_crash_in_one_inventory_settings_check_does_not_stop_the_others(monkeypatch):
     monkeypatch.setattr(wrong, "_kubernetes", crash)
     judged = wrong.judge([], {"github_url": "x"}, None)
     assert [each["id"] for each in judged.problems] == ["download_url_invalid", "check_crashed"]

@@ -26,11 +26,11 @@ def mistakes(checks: object, thresholds: object = None) -> list[str]:
     return list(caught.value.mistakes)
 
 
-def test_defaults_apply_if_nothing_is_configured() -> None:
+def test_default_thresholds_apply_if_k8n_checks_and_k8n_thresholds_are_unset() -> None:
     assert levels.read(None, None) == levels.Overrides({}, {"wait_ms": 10.0, "memory_mb": 1500.0})
 
 
-def test_false_means_off_and_a_numeric_string_is_a_threshold() -> None:
+def test_false_in_k8n_checks_means_off_and_a_numeric_string_is_accepted_as_a_threshold() -> None:
     overrides = levels.read(
         {"sudo_slow": False, "zone_loss": "off", "even_etcd": "warn"}, {"wait_ms": "20"}
     )
@@ -38,7 +38,7 @@ def test_false_means_off_and_a_numeric_string_is_a_threshold() -> None:
     assert overrides.thresholds == {"wait_ms": 20.0, "memory_mb": 1500.0}
 
 
-def test_all_errors_are_reported_together() -> None:
+def test_all_errors_in_k8n_checks_and_k8n_thresholds_are_reported_together() -> None:
     found = mistakes(
         {
             "sudo_slwo": "off",
@@ -70,14 +70,16 @@ def test_invalid_threshold_is_rejected(value: object) -> None:
 
 
 @pytest.mark.parametrize("value", ["off", ["swap_on"], 5, False])
-def test_non_dictionary_value_is_rejected(value: object) -> None:
+def test_k8n_checks_or_k8n_thresholds_that_is_not_a_dictionary_is_rejected(value: object) -> None:
     assert mistakes(value, value) == [
         f"k8n_checks is {value!r}; it must be a dictionary, such as k8n_checks: {{swap_on: warn}}.",
         f"k8n_thresholds is {value!r}; it must be a dictionary, such as k8n_thresholds: {{etcd_fsync_p99_ms: 20}}.",
     ]
 
 
-def test_levels_change_severities_and_disabled_checks_are_skipped() -> None:
+def test_k8n_checks_overrides_the_severity_of_findings_and_marks_disabled_checks_as_skipped() -> (
+    None
+):
     judged = Judged(
         [block("a", "A.", "Fix A."), warn("b", "B.", "Fix B."), block("c", "C.", "Fix C.")],
         ["d", "e"],
@@ -99,7 +101,7 @@ def test_levels_change_severities_and_disabled_checks_are_skipped() -> None:
     assert (again.problems, again.passed) == (applied.problems, applied.passed)
 
 
-def test_old_names_and_kubespray_assertion_ids_are_aliases() -> None:
+def test_k8n_checks_accepts_former_check_ids_and_kubespray_assertion_ids_as_aliases() -> None:
     assert levels.read(
         {"node_memory": "warn", "stop_if_bad_hostname": "warn", "ip_not_local": False}, None
     ).levels == {"memory_low": "warn", "hostname_invalid": "warn", "ip_not_on_interface": "off"}
@@ -111,11 +113,11 @@ def test_old_names_and_kubespray_assertion_ids_are_aliases() -> None:
     ]
 
 
-def test_kubespray_assertion_can_have_a_level() -> None:
+def test_k8n_checks_accepts_a_check_that_exists_only_as_a_kubespray_assertion() -> None:
     assert levels.read({"string_booleans": "warn"}, None).levels == {"string_booleans": "warn"}
 
 
-def test_waiver_sets_the_level_to_warn() -> None:
+def test_waiver_lowers_a_check_to_warn_and_conflicts_with_an_explicit_block_level() -> None:
     overrides = levels.read({"sudo_slow": "off", "zone_loss": "block", "swap_on": "warn"}, None)
     assert levels.with_waivers(
         overrides, ["memory_low", "sudo_slow", "swap_on", "stop_if_new"]

@@ -21,11 +21,11 @@ def test_fixes_are_joined_in_order_without_duplicates():
     assert joined_fix([]) == ""
 
 
-def test_summary_joins_messages_and_fixes():
+def test_summary_lists_each_problem_message_followed_by_its_fix():
     assert summary([ONE, TWO]) == ("One is broken. Fix: Fix it. Two is bent. Fix: Straighten it.")
 
 
-def test_outcome_without_problems_succeeds():
+def test_task_succeeds_without_changes_if_the_check_found_no_problem():
     assert outcome("n1", {"status": "root"}, [], fail=True) == {
         "status": "root",
         "changed": False,
@@ -34,7 +34,7 @@ def test_outcome_without_problems_succeeds():
     }
 
 
-def test_blockers_fail_the_task_and_others_become_warnings():
+def test_blocking_problems_fail_the_task_and_other_problems_become_ansible_warnings():
     assert outcome("n1", {"warnings": ["from the module"]}, [ONE, TWO, THREE], fail=True) == {
         "changed": False,
         "problems": [ONE, TWO, THREE],
@@ -45,14 +45,14 @@ def test_blockers_fail_the_task_and_others_become_warnings():
     }
 
 
-def test_a_warning_alone_does_not_fail():
+def test_task_with_only_a_warning_does_not_fail():
     result = outcome("n1", {}, [TWO], fail=True)
 
     assert "failed" not in result
     assert result["warnings"] == ["n1: Two is bent. Fix: Straighten it."]
 
 
-def test_problems_are_only_returned_if_fail_is_false():
+def test_problems_are_returned_without_failing_or_warning_if_the_fail_option_is_false():
     assert outcome("n1", {}, [ONE, TWO], fail=False) == {
         "changed": False,
         "problems": [ONE, TWO],

@@ -44,20 +44,20 @@ def test_every_check_is_declared_once() -> None:
     assert sorted(REGISTRY) == sorted(check.id for check in DECLARED)
 
 
-def test_assertions_and_check_names_are_unambiguous() -> None:
+def test_check_ids_former_ids_and_kubespray_assertion_ids_never_collide() -> None:
     assert repeated([name for check in DECLARED for name in check.kubespray]) == []
     names = [*REGISTRY, *asserted(), *(name for check in DECLARED for name in check.formerly)]
     assert repeated(names) == []
 
 
-def test_assertion_and_old_name_maps_match_the_declarations() -> None:
+def test_alias_lookup_tables_match_the_assertion_ids_and_former_ids_that_checks_declare() -> None:
     assert {name: check.id for name, check in asserted().items()} == {
         name: check.id for check in DECLARED for name in check.kubespray
     }
     assert {name: check.id for check in DECLARED for name in check.formerly} == formerly()
 
 
-def test_every_explained_assertion_has_a_check() -> None:
+def test_every_kubespray_assertion_with_an_explanation_belongs_to_a_registered_check() -> None:
     assert set(explain._WORDS) - set(asserted()) == set()
 
 
@@ -68,7 +68,7 @@ def test_aliases_resolve_to_the_current_check_id() -> None:
     assert current("stop_if_something_new") == "stop_if_something_new"
 
 
-def test_deprecation_warning_names_the_current_id() -> None:
+def test_deprecated_check_id_causes_one_warning_that_names_its_replacement() -> None:
     assert renamed("k8n_waivers", ["os", "swap_on", "os", "fact_cache"]) == [
         "k8n_waivers: os is deprecated, and will be removed in version 1.0.0. The check is called "
         "os_unsupported now; use that name.",
@@ -77,7 +77,7 @@ def test_deprecation_warning_names_the_current_id() -> None:
     ]
 
 
-def test_stages_order_control_node_and_inventory_before_host_checks() -> None:
+def test_control_node_and_inventory_checks_are_ordered_before_host_checks() -> None:
     first = {CONTROLLER: Stage.CONTROLLER, INVENTORY: Stage.INVENTORY, ASSERTION: Stage.INVENTORY}
     for check in REGISTRY.values():
         assert first.get(check.place, check.stage) == check.stage and (check.place in first) is (
@@ -87,13 +87,13 @@ def test_stages_order_control_node_and_inventory_before_host_checks() -> None:
     assert stage("none_of_ours") == Stage.LAST
 
 
-def test_fixed_by_prepare_values_match_the_prepare_role() -> None:
+def test_fixes_that_checks_attribute_to_the_prepare_role_match_the_tasks_of_that_role() -> None:
     text = (ROOT / "roles" / "prepare" / "tasks" / "fixes.yml").read_text(encoding="utf-8")
     named = set(re.findall(r"'(\w+)': _?prepare_", text))
     assert named == {check.fixed_by_prepare for check in DECLARED} - {None}
 
 
-def test_fixed_by_lists_the_checks_that_prepare_steps_fix() -> None:
+def test_enabled_steps_of_the_prepare_role_map_to_the_ids_of_the_checks_that_they_fix() -> None:
     assert fixed_by(frozenset()) == frozenset()
     assert fixed_by(frozenset({"own_name_lookup", "python"})) == {
         "sudo_slow",

@@ -38,7 +38,9 @@ def test_defaults_apply_if_no_variable_is_set() -> None:
         ("k8n_verify_wait_seconds", 0, "verify_wait_seconds", 0.0),
     ],
 )
-def test_valid_values_are_converted(variable: str, value: object, name: str, found: object) -> None:
+def test_valid_k8n_variables_are_converted_to_booleans_numbers_or_paths(
+    variable: str, value: object, name: str, found: object
+) -> None:
     assert read({variable: value}.get) == ({**DEFAULTS, name: found}, [])
 
 
@@ -63,5 +65,7 @@ def test_valid_values_are_converted(variable: str, value: object, name: str, fou
         ("k8n_verify_wait_seconds", {}, "k8n_verify_wait_seconds is {}; it must be a number of seconds."),
     ],
 )  # fmt: skip
-def test_invalid_values_are_reported(variable: str, value: Any, mistake: str) -> None:
+def test_invalid_k8n_variable_is_reported_and_its_default_is_used(
+    variable: str, value: Any, mistake: str
+) -> None:
     assert read({variable: value}.get) == (DEFAULTS, [mistake])

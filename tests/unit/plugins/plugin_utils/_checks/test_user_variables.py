@@ -16,7 +16,7 @@ ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
 NO_VARIABLES = {"k8n_prepare"}
 
 
-def test_known_variables_match_those_used_in_the_code():
+def test_list_of_known_k8n_variables_matches_those_used_in_playbooks_roles_and_plugins():
     found = {
         name
         for folder in ("playbooks", "roles", "plugins")
@@ -28,7 +28,7 @@ def test_known_variables_match_those_used_in_the_code():
     assert found - NO_VARIABLES == user_variables.KNOWN
 
 
-def test_known_and_unprefixed_variables_pass():
+def test_known_k8n_variables_and_variables_without_the_k8n_prefix_are_not_reported():
     hostvars = {"a": ["k8n_zone", "ip", "k8s_x"], "b": []}
 
     assert user_variables.unknown(hostvars, {"k8n_checks": {}}) == []
@@ -81,5 +81,5 @@ def test_unknown_variable_is_reported_with_hosts_and_a_suggestion():
         ),
     ],
 )
-def test_stray_words_in_extra_vars_are_reported(extra, said):
+def test_extra_vars_value_split_at_an_unquoted_space_is_reported(extra, said):
     assert user_variables.unknown({}, extra) == [said]

@@ -11,7 +11,9 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files import private_file
 
 
-def test_file_is_private_and_rewritten_only_if_it_differs(tmp_path: Path) -> None:
+def test_file_is_written_with_mode_0600_and_replaced_only_if_its_content_differs(
+    tmp_path: Path,
+) -> None:
     path = tmp_path / "artifacts" / "admin.conf"
     assert private_file.update(path, "a", check_mode=True) == ""
     assert not path.parent.exists()
@@ -27,7 +29,9 @@ def test_file_is_private_and_rewritten_only_if_it_differs(tmp_path: Path) -> Non
     assert list(path.parent.iterdir()) == [path]
 
 
-def test_binary_file_is_not_overwritten(tmp_path: Path) -> None:
+def test_existing_file_that_is_not_valid_utf8_raises_an_error_and_is_not_overwritten(
+    tmp_path: Path,
+) -> None:
     path = tmp_path / "admin.conf"
     path.write_bytes(b"\xff")
     with pytest.raises(ValueError):

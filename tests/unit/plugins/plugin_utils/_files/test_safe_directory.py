@@ -56,14 +56,14 @@ def owned(
 
 
 @pytest.mark.parametrize("given", ["/", "//", "/./", "/tmp/..", "/usr/../.", "///"])
-def test_root_directory_is_recognized_in_every_spelling(given: str) -> None:
+def test_every_path_that_normalises_to_the_filesystem_root_is_rejected(given: str) -> None:
     assert is_root_directory(given)
     assert mistakes(Path(given), "k8n_dir") == [
         safe_directory.root_mistake("k8n_dir", str(Path(given)))
     ]
 
 
-def test_symlink_to_the_root_directory_is_recognized(tmp_path: Path) -> None:
+def test_symlink_to_the_filesystem_root_is_detected_as_the_root_directory(tmp_path: Path) -> None:
     (tmp_path / "link").symlink_to("/")
 
     assert is_root_directory(str(tmp_path / "link"))
@@ -73,7 +73,7 @@ def test_symlink_to_the_root_directory_is_recognized(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("below", ["", "prod", "a/b/prod"])
-def test_own_directory_is_accepted(home: Path, below: str) -> None:
+def test_private_directory_owned_by_the_current_user_is_accepted(home: Path, below: str) -> None:
     assert mistakes(home / below, "k8n_dir") == []
 
 
@@ -88,7 +88,7 @@ def test_world_writable_directory_is_rejected(home: Path, below: str) -> None:
     ]
 
 
-def test_sticky_directory_is_accepted_only_above_an_own_directory(
+def test_world_writable_sticky_directory_is_accepted_only_as_parent_of_a_user_owned_one(
     home: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (home / "tmp" / "prod").mkdir(parents=True)
@@ -123,7 +123,7 @@ def test_group_writable_directory_is_rejected_if_the_group_has_other_users(
     ]
 
 
-def test_directory_of_the_sudo_user_is_accepted_for_root(
+def test_directory_owned_by_the_invoking_user_is_accepted_when_running_under_sudo(
     home: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # pytest's directories belong to the user who runs it, who need not be root.

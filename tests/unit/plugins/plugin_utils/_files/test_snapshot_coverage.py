@@ -2,7 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that a snapshot includes or lists the files that Ansible loads, and is compared with the cluster."""
+"""Tests that a snapshot includes the files that Ansible loads or lists them as missing, and that it is compared with
+the cluster.
+"""
 
 from __future__ import annotations
 
@@ -43,7 +45,9 @@ def options(directory, **variables):
     )
 
 
-def test_files_that_ansible_loads_are_included_or_listed_as_missing(tmp_path, monkeypatch):
+def test_each_file_that_ansible_loads_is_included_in_the_snapshot_or_listed_as_missing(
+    tmp_path, monkeypatch
+):
     prod = tmp_path / "prod"
     sources = {"a": {"1": "-e @hardening.yml"}, "b": {"1": "-e"}, "c": {"1": "-e @extra.json"}}
     held = {
@@ -108,19 +112,21 @@ def test_files_that_ansible_loads_are_included_or_listed_as_missing(tmp_path, mo
         ({"ca_keys": {"kubernetes": ["new", *x509.ca_keys("ca.crt")]}}, ["Kubernetes CA"]),
     ],
 )
-def test_keys_that_the_snapshot_lacks_are_reported(tmp_path, changes, lacks):
+def test_cluster_keys_that_changed_after_the_snapshot_are_reported_as_missing_from_it(
+    tmp_path, changes, lacks
+):
     held = coverage.read(tmp_path, take(tmp_path, 1)[0])
     assert backup.lacking(held, tmp_path, [SERVER._replace(**changes)]) == lacks
 
 
-def test_kubernetes_version_that_the_snapshot_lacks_is_reported(tmp_path):
+def test_running_kubernetes_version_that_differs_from_the_snapshot_is_reported(tmp_path):
     held = coverage.read(tmp_path, take(tmp_path, 1)[0])._replace(kubernetes="1.34.3")
     assert backup.lacking(held, tmp_path, [], ["v1.34.3", "v1.35.4"]) == [
         "Kubernetes version (1.35.4)"
     ]
 
 
-def test_an_apply_that_was_interrupted_before_its_snapshot_takes_it_later(tmp_path):
+def test_final_snapshot_is_needed_if_the_settings_file_changed_since_the_last_snapshot(tmp_path):
     assert [closing.is_needed(options(tmp_path), [], each) for each in ("apply", "deploy")] == [
         False,
         True,
@@ -132,7 +138,7 @@ def test_an_apply_that_was_interrupted_before_its_snapshot_takes_it_later(tmp_pa
     assert closing.is_needed(options(tmp_path), [], "apply")
 
 
-def test_an_encrypted_snapshot_is_known_only_by_its_record(tmp_path):
+def test_contents_of_an_encrypted_snapshot_are_known_only_if_its_metadata_was_saved(tmp_path):
     path, content = take(tmp_path, 1)
     path.write_bytes(b"age-encryption.org/v1")
     assert coverage.read(tmp_path, path) is None

@@ -54,7 +54,7 @@ def released(root, files):
     return path
 
 
-def test_snapshot_is_one_complete_private_file(tmp_path):
+def test_stored_snapshot_is_one_complete_archive_with_mode_0600_that_git_ignores(tmp_path):
     path = stored(tmp_path)
     content = archive.read(path)
     assert (content.missing, content.cluster) == ([], {"taken": NAME})
@@ -62,7 +62,7 @@ def test_snapshot_is_one_complete_private_file(tmp_path):
     assert (path.parent / ".gitignore").read_text() == "*\n"
 
 
-def test_truncation_at_any_length_is_refused(tmp_path):
+def test_snapshot_truncated_at_any_length_is_rejected(tmp_path):
     path = stored(tmp_path)
     whole = path.read_bytes()
     for length in range(len(whole) - 1, -1, -7):
@@ -80,19 +80,23 @@ def test_truncation_at_any_length_is_refused(tmp_path):
         (b'"sha256"', b'"sha255"', "invalid manifest.json"),
     ],
 )
-def test_changed_content_is_refused(tmp_path, old, new, reason):
+def test_snapshot_with_altered_content_or_an_unsupported_manifest_is_rejected(
+    tmp_path, old, new, reason
+):
     path = stored(tmp_path)
     path.write_bytes(gzip.compress(gzip.decompress(path.read_bytes()).replace(old, new)))
     with pytest.raises(StoreError, match=reason):
         store.load(path, tmp_path, None)
 
 
-def test_a_released_snapshot_opens_with_the_keys_beside_it(tmp_path):
+def test_snapshot_of_release_0_1_0_loads_its_keys_from_the_adjacent_pki_directory(tmp_path):
     write_keys(tmp_path / f"{NAME}.pki")
     assert store.load(released(tmp_path, ETCD), tmp_path, None)[1].missing == []
 
 
-def test_released_snapshot_without_etcd_certs_is_matched_by_kubernetes_ca(tmp_path):
+def test_old_snapshot_without_etcd_certificates_is_matched_to_its_cluster_by_kubernetes_ca(
+    tmp_path,
+):
     fingerprints = archive.read(released(tmp_path, {"k/ca.crt": b"ours"})).fingerprints
     cas = {"etcd": tmp_path / "ca.pem", "kubernetes": tmp_path / "ca.crt"}
     cas["kubernetes"].write_text("ours")
@@ -104,7 +108,7 @@ def test_released_snapshot_without_etcd_certs_is_matched_by_kubernetes_ca(tmp_pa
 
 # `make setup` installs age; `make check` must also work without it.
 @pytest.mark.skipif(not shutil.which("age"), reason="age is not installed.")
-def test_only_the_right_key_opens_a_complete_encrypted_snapshot(tmp_path):
+def test_encrypted_snapshot_loads_only_with_the_right_age_key_and_if_not_truncated(tmp_path):
     right, wrong = tmp_path / "right", tmp_path / "wrong"
     for key in (right, wrong):
         subprocess.run(["age-keygen", "-o", key], check=True)
@@ -120,7 +124,9 @@ def test_only_the_right_key_opens_a_complete_encrypted_snapshot(tmp_path):
         store.load(path, tmp_path, right)
 
 
-def test_without_age_nothing_is_stored(tmp_path, monkeypatch):
+def test_no_snapshot_is_stored_if_encryption_is_requested_but_age_is_not_installed(
+    tmp_path, monkeypatch
+):
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(StoreError, match="Install the age package"):
         stored(tmp_path, ["age1x"])
@@ -128,13 +134,13 @@ def test_without_age_nothing_is_stored(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("name", ["recipients", "identity"])
-def test_a_misplaced_private_key_is_not_printed(name):
+def test_age_private_key_given_as_recipient_or_identity_path_is_rejected_without_printing_it(name):
     with pytest.raises(StoreError) as caught:
         getattr(options(**{f"k8n_snapshot_{name}": "AGE-SECRET-KEY-1ABC"}), name)
     assert "1ABC" not in str(caught.value)
 
 
-def test_retention_spares_the_new_snapshot_and_other_files(tmp_path):
+def test_pruning_old_snapshots_never_deletes_the_one_just_taken_or_unrelated_files(tmp_path):
     kept = {f"{NAME}.tar.gz", "2028-01-01T00-00-00Z.tar.gz.age", "0-XYZ.tar.gz"}
     for name in (*kept, "2027-01-01T00-00-00Z.tar.gz"):
         (tmp_path / name).touch()

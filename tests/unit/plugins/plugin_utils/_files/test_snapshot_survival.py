@@ -40,7 +40,7 @@ def take(root, day, files=KEYS, **options):
     return store.add(root / "staging", root / "kept", name, [], **options)
 
 
-def test_retries_keep_scheduled_snapshots_and_the_one_from_before_the_change(tmp_path):
+def test_pruning_during_retries_never_deletes_scheduled_snapshots_or_the_pre_change_one(tmp_path):
     scheduled = [take(tmp_path, day)[0] for day in (1, 2)]
     take(tmp_path, 3, automatic=True)
     retries = []
@@ -51,13 +51,15 @@ def test_retries_keep_scheduled_snapshots_and_the_one_from_before_the_change(tmp
     assert store.prune(retries[-1], 2) == [retries[0]]
 
 
-def test_a_snapshot_without_keys_displaces_no_complete_one(tmp_path):
+def test_snapshot_without_pki_keys_does_not_cause_a_complete_snapshot_to_be_pruned(tmp_path):
     complete, _content = take(tmp_path, 1)
     assert store.prune(take(tmp_path, 2, {})[0], 1) == []
     assert store.latest(tmp_path / "kept") == complete
 
 
-def test_cluster_directory_is_restored_and_never_exchanged_with_hosts(tmp_path):
+def test_cluster_directory_files_in_a_snapshot_are_restored_but_never_come_from_or_go_to_hosts(
+    tmp_path,
+):
     wanted = {
         "cluster.k8n.yml": "nodes_file: lists/my hosts.csv\n",
         "lists/my hosts.csv": "192.0.2.1",
@@ -81,7 +83,9 @@ def test_cluster_directory_is_restored_and_never_exchanged_with_hosts(tmp_path):
 
 
 @pytest.mark.parametrize("name", ["../outside", "existing"])
-def test_unpacking_overwrites_nothing(tmp_path, name):
+def test_unpacking_writes_nothing_if_a_file_exists_or_lies_outside_the_target_directory(
+    tmp_path, name
+):
     directory = tmp_path / "prod"
     directory.mkdir()
     (directory / "existing").write_text("mine")
@@ -100,7 +104,9 @@ def eventually(condition):
 
 
 @pytest.mark.parametrize("number", [signal.SIGHUP, signal.SIGTERM, signal.SIGKILL])
-def test_a_signal_leaves_no_keys_in_local_tmp(tmp_path, number):
+def test_killing_ansible_playbook_leaves_no_snapshot_keys_in_its_local_temp_directory(
+    tmp_path, number
+):
     local = tmp_path / "local"
     environment = isolated_ansible.environment(tmp_path, ANSIBLE_LOCAL_TEMP=str(local))
     opened = {"k8n.cluster.snapshot_store": {"state": "opened", "name": str(take(tmp_path, 1)[0])}}

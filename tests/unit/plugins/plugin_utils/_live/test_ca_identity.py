@@ -56,15 +56,15 @@ def foreign(*files):
 
 
 @pytest.mark.parametrize("text", SAME.values(), ids=SAME)
-def test_same_ca_is_recognized_in_any_file_format(tmp_path, text):
+def test_ca_with_the_same_key_is_recognized_after_renewal_bundling_or_reformatting(tmp_path, text):
     assert foreign(text, CA, CA, CA) == []
     (tmp_path / "ca").write_text(text)
     archive.check_cluster({"etcd": ca_keys(CA)}, {"etcd": tmp_path / "ca"})
 
 
-def test_a_bundle_links_the_old_and_the_new_ca():
+def test_hosts_with_old_and_new_ca_belong_to_one_cluster_if_a_host_has_a_bundle_of_both():
     assert foreign(CA, OTHER, OTHER, OTHER + CA) == []
 
 
-def test_a_common_issuer_is_not_enough():
+def test_host_with_a_different_ca_belongs_to_another_cluster_even_if_the_issuer_is_the_same():
     assert foreign(OTHER + ISSUER, CA + ISSUER, CA, CA) == ["a"]

@@ -116,7 +116,9 @@ def restore_mode(hosts):
 
 @pytest.mark.parametrize("first_backup", Backup)
 @pytest.mark.parametrize("layout", LAYOUTS.values(), ids=LAYOUTS)
-def test_every_combination_is_recoverable_without_losing_surviving_data(layout, first_backup):
+def test_recommended_actions_recover_every_mix_of_host_states_without_losing_surviving_data(
+    layout, first_backup
+):
     for combination in product(State, repeat=len(names(layout))):
         states, backup, taken = dict(zip(names(layout), combination)), first_backup, []
         while (
@@ -141,7 +143,7 @@ def test_every_combination_is_recoverable_without_losing_surviving_data(layout, 
 
 
 @pytest.mark.parametrize("layout", LAYOUTS.values(), ids=LAYOUTS)
-def test_blank_first_host_is_refused_if_another_host_belongs_to_the_cluster(layout):
+def test_empty_first_control_plane_or_etcd_host_is_refused_if_other_hosts_run_the_cluster(layout):
     for combination in product((State.HEALTHY, State.BLANK), repeat=len(names(layout))):
         states = dict(zip(names(layout), combination))
         firsts = {states[layout.control_plane[0]], states[layout.members[0]]}
@@ -161,7 +163,9 @@ def test_blank_first_host_is_refused_if_another_host_belongs_to_the_cluster(layo
         ("one dedicated member", "d", Backup.COMPLETE, "restore -b -e k8n_snapshot=s"),
     ],
 )
-def test_blank_host_yields_one_finding_with_one_command(layout, blank, backup, command):
+def test_wiped_cluster_host_yields_one_blocking_finding_with_one_recovery_command(
+    layout, blank, backup, command
+):
     hosts = cluster(LAYOUTS[layout], **{blank: State.BLANK})
     found = diagnose(hosts, known(hosts, backup))
     (problem,) = situation.Situation(hosts, found, situation.advice(found, Path("s"))).problems
@@ -172,11 +176,11 @@ def test_blank_host_yields_one_finding_with_one_command(layout, blank, backup, c
     ]
 
 
-def test_a_lost_control_plane_is_recognized_without_state_files():
+def test_wiped_control_plane_host_is_detected_even_without_state_files():
     assert diagnose(cluster(DEFAULT, a=State.BLANK), Known()).action is Action.SAVE_DATA
 
 
-def test_a_new_host_is_not_lost():
+def test_empty_host_that_was_never_in_the_cluster_needs_no_recovery():
     found = diagnose(cluster(DEFAULT, w=State.BLANK), known(DEFAULT)._replace(nodes=[*"abc"]))
     assert found.action is Action.NONE
 
@@ -206,7 +210,9 @@ FIRST = host(DEFAULT, "a", State.HEALTHY)
         ),
     ],
 )
-def test_a_first_deployment_resumes(first, member, record):
+def test_interrupted_first_deployment_is_not_mistaken_for_a_cluster_that_needs_recovery(
+    first, member, record
+):
     hosts = cluster(DEFAULT, a=first, b=member, c=member, w=State.BLANK)
     assert identity.refusal(hosts, hosts.found) is None
     assert not diagnose(hosts, record).blocks
@@ -229,5 +235,7 @@ def test_a_first_deployment_resumes(first, member, record):
         ({**dict.fromkeys("abw", State.BLANK), "c": State.DOWN}, "Cannot inspect c"),
     ],
 )
-def test_the_guard_names_what_would_be_replaced(states, text):
+def test_refusal_to_run_kubespray_names_the_ca_keys_or_etcd_data_that_would_be_replaced(
+    states, text
+):
     assert text in identity.refusal(cluster(DEFAULT, **states), ["a"])[0]

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 k8n contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tests for the content of preflight.json, .junit.xml and .html, and that host data stays inert text."""
+"""Tests for the content of preflight.json, .junit.xml and .html, and that data from hosts is escaped in them."""
 
 from __future__ import annotations
 
@@ -111,7 +111,7 @@ def test_json_report_lists_each_hosts_checks_and_a_summary() -> None:
     }  # fmt: skip
 
 
-def test_report_includes_host_levels_and_network_test_coverage() -> None:
+def test_report_includes_per_host_check_levels_and_how_many_host_pairs_were_tested() -> None:
     data = document(small())
     assert data["levels"] == {"swap_on": "off"}
     assert data["host_levels"] == [
@@ -206,7 +206,7 @@ def test_html_shows_findings_without_javascript() -> None:
         ("verify", (SLOW, SLOW), "2 problems to fix in the cluster"),
     ],
 )
-def test_html_headline_depends_on_the_playbook(
+def test_html_headline_differs_between_the_preflight_and_verify_playbooks(
     report: str, problems: tuple[Problem, ...], said: str
 ) -> None:
     text = page(
@@ -250,7 +250,7 @@ def test_failed_write_leaves_no_files_behind(tmp_path: Path) -> None:
     assert [path.name for path in tmp_path.iterdir()] == ["preflight.json"]
 
 
-def test_headline_approves_kubespray_only_if_all_blocking_checks_ran() -> None:
+def test_html_headline_says_kubespray_may_start_only_if_all_blocking_checks_ran() -> None:
     def headline(versions: dict[str, str], *unknown: str) -> str:
         probe = probed(unknown=[{"id": name, "reason": "No root."} for name in unknown])
         text = page(document(model.build({"a": probe}, {}, run=model.Run(versions=versions))))

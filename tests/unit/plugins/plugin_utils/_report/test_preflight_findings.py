@@ -46,19 +46,21 @@ def test_findings_that_differ_only_in_host_and_address_are_grouped() -> None:
     assert fixes == [Fix(1, "Rename HOST.", ("n1", "n10"))]
 
 
-def test_identical_messages_get_no_placeholder() -> None:
+def test_host_name_is_not_replaced_by_a_placeholder_if_all_hosts_have_the_same_message() -> None:
     probes = {name: probed(warn("x", "a is a word", "Say a.")) for name in ("a", "b")}
     found, fixes = findings(model.build(probes, {}))
     assert [each.problem["message"] for each in found] == ["a is a word"]
     assert [fix.text for fix in fixes] == ["Say a."]
 
 
-def test_finding_on_a_single_host_keeps_the_host_name() -> None:
+def test_host_name_is_not_replaced_by_a_placeholder_in_a_finding_on_a_single_host() -> None:
     found, fixes = findings(model.build({"n1": probed(warn("x", "n1 is slow.", "See n1."))}, {}))
     assert (found[0].problem["message"], fixes[0].text) == ("n1 is slow.", "See n1.")
 
 
-def test_findings_that_differ_in_numbers_are_grouped_only_if_many() -> None:
+def test_findings_that_differ_only_in_numbers_are_grouped_for_five_hosts_but_not_for_three() -> (
+    None
+):
     probes = {f"n{number}": probed(warn("x", f"{number}.5 s", "Wait.")) for number in range(5)}
     found, _fixes = findings(model.build(probes, {}))
     assert [(each.problem["message"], len(each.hosts)) for each in found] == [
@@ -93,7 +95,7 @@ def test_fixes_that_differ_in_numbers_stay_separate_per_host() -> None:
         assert told[each.problem["fix"]] == each.hosts
 
 
-def test_problems_fixed_by_prepare_list_no_manual_fix() -> None:
+def test_problems_that_the_prepare_role_fixes_list_no_manual_fix() -> None:
     probes = {
         f"n{number}": probed(block("sudo_slow", f"It takes {number} s.", f"Wait {number} s."))
         for number in range(5)

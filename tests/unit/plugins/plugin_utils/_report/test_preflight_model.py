@@ -16,7 +16,7 @@ def rows(report: model.Report) -> list[tuple[str, str, str]]:
     return [(row.host, row.severity, row.problem["id"]) for row in report.rows]
 
 
-def test_problem_does_not_block_on_hosts_where_prepare_fixes_it() -> None:
+def test_problem_does_not_block_on_hosts_where_the_prepare_role_will_fix_it() -> None:
     report = model.build(
         {"a": probed(SLOW), "b": probed(SLOW)}, {"a": ["own_name_lookup"], "b": []}
     )
@@ -24,7 +24,7 @@ def test_problem_does_not_block_on_hosts_where_prepare_fixes_it() -> None:
     assert report.count(model.BLOCK) == 1
 
 
-def test_a_warning_stays_a_warning_though_prepare_fixes_it() -> None:
+def test_warning_is_still_reported_as_a_warning_if_the_prepare_role_will_fix_it() -> None:
     report = model.build({"a": probed(DNS)}, {"a": ["hosts_line"]})
     assert rows(report) == [("a", "warn", "hostname_not_in_hosts")]
 
@@ -44,7 +44,9 @@ def test_a_warning_stays_a_warning_though_prepare_fixes_it() -> None:
         ({"problems": [{**SLOW, "severity": "error"}]}, "it returned nothing"),
     ],
 )
-def test_invalid_probe_result_becomes_a_blocking_row(result: object, said: str) -> None:
+def test_invalid_probe_result_is_reported_as_a_blocking_probe_failed_finding(
+    result: object, said: str
+) -> None:
     report = model.build({"a": result}, {"a": None})
     assert [row.problem for row in report.rows] == [
         block(
@@ -55,13 +57,15 @@ def test_invalid_probe_result_becomes_a_blocking_row(result: object, said: str) 
     ]
 
 
-def test_problems_of_the_inventory_are_rows_without_a_host() -> None:
+def test_inventory_problem_is_listed_under_the_inventory_and_leaves_the_hosts_ready() -> None:
     report = model.build({"a": probed()}, {}, probed(DNS))
     assert rows(report) == [("(inventory)", "warn", "hostname_not_in_hosts")]
     assert report.ready == ["a"]
 
 
-def test_cross_host_findings_go_to_their_host_or_else_the_cluster() -> None:
+def test_cross_host_finding_is_listed_under_its_host_or_under_the_cluster_if_that_is_unknown() -> (
+    None
+):
     between = {
         "hosts": {
             "a": {"problems": [SLOW], "unknown": [{"id": "mtu_path", "reason": "no answer"}]},
@@ -93,13 +97,13 @@ def test_failed_cross_host_check_blocks_and_a_skipped_one_does_not(
     assert [row.problem for row in report.rows] == ([wanted] if failed else [])
 
 
-def test_levels_apply_to_hosts_inventory_and_control_node() -> None:
+def test_k8n_checks_levels_apply_to_host_inventory_and_control_node_findings() -> None:
     run = model.Run(levels={"sudo_slow": "warn", "hostname_not_in_hosts": "off"})
     report = model.build({"a": probed(SLOW, DNS)}, {}, probed(SLOW), probed(DNS), run=run)
     assert rows(report) == [("(inventory)", "warn", "sudo_slow"), ("a", "warn", "sudo_slow")]
 
 
-def test_host_levels_apply_per_host_and_run_levels_elsewhere() -> None:
+def test_per_host_k8n_checks_apply_to_that_host_and_global_ones_to_all_other_findings() -> None:
     run = model.Run(
         levels={"sudo_slow": "off"},
         host_levels={
@@ -109,7 +113,7 @@ def test_host_levels_apply_per_host_and_run_levels_elsewhere() -> None:
             "d": {"sudo_slow": "warn"},
         },
     )
-    # node_probe has already applied a's levels. The cross-host check adds a problem for c.
+    # node_probe has already applied the k8n_checks of host a. The cross-host check adds a problem for host c.
     probes = {
         "a": probed(not_applicable=[{"id": "sudo_slow", "reason": "switched off by k8n_checks"}]),
         "b": probed(SLOW),
@@ -125,7 +129,7 @@ def test_host_levels_apply_per_host_and_run_levels_elsewhere() -> None:
     assert report.own_levels == [({}, ["b"]), ({"sudo_slow": "warn"}, ["c", "d"])]
 
 
-def test_control_node_and_inventory_keep_passed_and_unknown_checks() -> None:
+def test_report_lists_passed_unknown_and_skipped_checks_of_the_control_node_and_inventory() -> None:
     unknown = [{"id": "sshd_max_sessions", "reason": "no root"}]
     controller = probed(passed=["forks_low"], unknown=unknown, not_applicable=[{"id": "x"}])
     report = model.build({}, {}, probed(passed=["even_etcd"]), controller)
@@ -154,7 +158,7 @@ def test_failed_control_node_or_inventory_check_blocks() -> None:
     ]
 
 
-def test_only_measurements_are_kept_from_a_probe_result() -> None:
+def test_report_copies_measurements_but_not_the_module_invocation_from_a_probe_result() -> None:
     probe = probed(SLOW, host={"memory": 5}, invocation={"proxies": "secret"}, sudo=None)
     report = model.build({"a": probe}, {})
     assert report.hosts[0].measured == {"host": {"memory": 5}}

@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.tests.unit.preflight_sample import (
 )
 
 
-def test_the_worst_host_comes_first_and_its_rows_stay_together() -> None:
+def test_blocking_findings_are_printed_before_warnings_and_followed_by_numbered_fixes() -> None:
     report = model.build({"a": probed(DNS), "b": probed(DNS, SLOW), "c": probed()}, {})
     assert table(report, 80) == (
         "PREFLIGHT: 1 of 3 hosts without findings. Found: 1 blocking, 2 warnings.\n"
@@ -47,7 +47,7 @@ def test_report_without_findings_is_short() -> None:
     assert table(report, 80) == ("PREFLIGHT: 2 of 2 hosts without findings.\nChecks: 3 passed.")
 
 
-def test_problem_fixed_by_prepare_has_no_numbered_fix() -> None:
+def test_problem_that_the_prepare_role_fixes_has_no_numbered_fix() -> None:
     report = model.build({"a": probed(SLOW)}, {"a": ["own_name_lookup"]})
     assert table(report, 80) == (
         "PREFLIGHT: 0 of 1 host without findings. Found: 1 that prepare fixes.\n"
@@ -76,7 +76,7 @@ def test_unknown_and_disabled_checks_and_excluded_hosts_are_listed() -> None:
     )
 
 
-def test_host_specific_levels_are_listed_with_their_hosts() -> None:
+def test_per_host_k8n_checks_overrides_are_listed_with_their_hosts() -> None:
     own = {"a": {"swap_on": "off", "memory_low": "warn"}, "b": {}, "c": {"zone_loss": "block"}}
     run = model.Run(levels={"zone_loss": "block"}, host_levels=own)
     text = table(model.build(dict.fromkeys("abc", probed()), {}, run=run), 100)
@@ -109,7 +109,9 @@ def test_host_specific_levels_are_listed_with_their_hosts() -> None:
         ({"skipped": True}, ""),
     ],
 )
-def test_network_test_coverage_is_one_line(result: dict[str, Any], said: str) -> None:
+def test_number_of_tested_ports_and_host_pairs_is_summarised_in_one_line(
+    result: dict[str, Any], said: str
+) -> None:
     run = model.Run(between=measured([{"hosts": {}}, result]))
     text = table(model.build({"a": probed()}, {}, between=[result], run=run), 300)
     assert text.split("\n")[1:] == ([f"Between hosts: {said}"] if said else [])
@@ -146,12 +148,12 @@ def test_output_is_capped_at_a_hundred_findings() -> None:
     assert "\n... and 50 more fixes." in text
 
 
-def test_problems_of_the_controller_come_before_the_inventorys() -> None:
+def test_control_node_problems_are_printed_before_inventory_problems() -> None:
     lines = table(model.build({"a": probed()}, {}, probed(DNS), probed(SLOW)), 80).split("\n")
     assert [line.split()[0] for line in lines[3:5]] == ["(controller)", "(inventory)"]
 
 
-def test_second_report_shows_resolved_and_remaining_findings() -> None:
+def test_second_preflight_report_shows_which_findings_were_resolved_and_which_remain() -> None:
     mount = block("mount_noexec", "/var is noexec.", "Mount it otherwise.")
     first = model.build(
         {"a": probed(SLOW, DNS), "b": probed(DNS, mount)}, {"a": ["own_name_lookup"]}

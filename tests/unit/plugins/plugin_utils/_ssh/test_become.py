@@ -26,7 +26,7 @@ def _no_password_in_the_environment(monkeypatch):
         monkeypatch.delenv(name, raising=False)
 
 
-def test_missing_or_empty_password_is_none():
+def test_unset_or_empty_become_password_is_treated_as_no_password():
     assert find() is None
     assert find(prompted="") is None
     assert find(variables={"ansible_become_password": ""}) is None
@@ -39,7 +39,7 @@ def test_password_is_read_from_a_variable(name):
     assert find(variables={name: "secret"}) == "secret"
 
 
-def test_variables_are_templated():
+def test_jinja_in_the_become_password_is_rendered_without_evaluating_unrelated_variables():
     variables = {"ansible_become_password": "{{ vault }}", "other": "{{ broken }}"}
 
     assert find(variables=variables, template={"{{ vault }}": "secret"}.get) == "secret"
@@ -49,7 +49,7 @@ def test_numeric_password_becomes_a_string():
     assert find(variables={"ansible_become_password": 1234}) == "1234"
 
 
-def test_password_is_read_from_the_prompt():
+def test_become_password_entered_at_the_prompt_is_used():
     assert find(prompted="secret") == "secret"
 
 
@@ -65,7 +65,7 @@ def test_password_of_another_become_method_is_not_used_for_sudo(method):
     assert find(method=method, variables={"ansible_become_password": "root's"}) is None
 
 
-def test_fully_qualified_sudo_method_is_recognised():
+def test_become_method_ansible_builtin_sudo_is_treated_as_sudo():
     variables = {"ansible_become_password": "secret"}
 
     assert find(method="ansible.builtin.sudo", variables=variables) == "secret"
@@ -80,7 +80,7 @@ class Become:
         return {"become_pass": self.password, "become_exe": None, "become_flags": "-H -S -n"}[name]
 
 
-def test_password_of_the_tasks_become_plugin_takes_precedence():
+def test_password_of_the_active_become_plugin_takes_precedence_over_host_variables():
     assert find(active=Become("sudo", "secret"), variables={"ansible_sudo_pass": "no"}) == "secret"
     assert find(active=Become("sudo", None)) is None
     assert find(active=Become("su", "root's")) is None
@@ -98,7 +98,7 @@ def command(**variables):
     return sudo_settings(None, "sudo", None, variables, lambda value: value).command
 
 
-def test_sudo_command_matches_ansibles_without_the_non_interactive_flag():
+def test_sudo_command_uses_become_exe_and_become_flags_but_drops_the_non_interactive_flag():
     assert command() == ["sudo", "-H", "-S"]
     assert command(ansible_become_exe="sudo.ws") == ["sudo.ws", "-H", "-S"]
     assert command(ansible_become_exe="/opt/my sudo/sudo") == ["/opt/my", "sudo/sudo", "-H", "-S"]
@@ -139,7 +139,7 @@ def test_sudo_rs_prompt_support_is_detected_from_ansibles_plugin(monkeypatch):
         ({"ansible_connection": "local", "ansible_user": "admin"}, None, 0, True),
     ],
 )
-def test_root_login_is_derived_from_variables_remote_user_and_uid(
+def test_login_as_root_is_detected_from_ansible_user_remote_user_or_the_local_uid(
     variables, remote_user, uid, root
 ):
     assert logs_in_as_root(variables, remote_user, uid) is root

@@ -59,7 +59,7 @@ def half_second_round_trips(_connection, samples):
     return [0.5] * samples
 
 
-def test_round_trips_are_measured_through_a_channel(monkeypatch):
+def test_round_trips_are_measured_over_one_open_ssh_session_after_a_reconnect(monkeypatch):
     connection, shell = Connection("ssh"), Shell(monkeypatch)
 
     measured = measure(connection, shell, 4, True, half_second_round_trips)
@@ -70,7 +70,9 @@ def test_round_trips_are_measured_through_a_channel(monkeypatch):
 
 
 @pytest.mark.parametrize("transport", ["ssh", "paramiko_ssh"])
-def test_whole_commands_are_timed_if_there_is_no_channel(monkeypatch, transport):
+def test_latency_is_measured_with_whole_commands_if_no_ssh_session_can_be_held_open(
+    monkeypatch, transport
+):
     connection, shell = Connection(transport), Shell(monkeypatch)
     monkeypatch.setattr(_connection, "channel_command", lambda _connection: None)
 
@@ -80,7 +82,7 @@ def test_whole_commands_are_timed_if_there_is_no_channel(monkeypatch, transport)
     assert len(shell.commands) == 4
 
 
-def test_broken_channel_falls_back_to_timing_commands(monkeypatch):
+def test_latency_is_measured_with_whole_commands_if_the_ssh_echo_session_fails(monkeypatch):
     monkeypatch.setattr(_connection, "channel_command", lambda _connection: [b"false"])
 
     measured = measure(Connection("ssh"), Shell(monkeypatch), 2, True, through_channel)
@@ -88,7 +90,7 @@ def test_broken_channel_falls_back_to_timing_commands(monkeypatch):
     assert (measured.method, len(measured.round_trips)) == ("command", 2)
 
 
-def test_local_connection_is_not_measured(monkeypatch):
+def test_latency_is_not_measured_for_a_local_connection(monkeypatch):
     connection = Connection("local", timeout=None)
 
     measured = measure(connection, Shell(monkeypatch), 3, True, through_channel)
@@ -97,7 +99,7 @@ def test_local_connection_is_not_measured(monkeypatch):
     assert connection.resets == 0
 
 
-def test_an_open_connection_is_left_open_and_measured_through_its_channel(monkeypatch):
+def test_open_ssh_connection_is_reused_without_a_reset_if_reconnect_is_false(monkeypatch):
     connection, shell = Connection("ssh"), Shell(monkeypatch)
     monkeypatch.setattr(_connection, "is_open", lambda _connection: True)
 
@@ -107,7 +109,7 @@ def test_an_open_connection_is_left_open_and_measured_through_its_channel(monkey
     assert (connection.resets, shell.commands) == (0, [])
 
 
-def test_without_an_open_connection_the_new_one_is_measured(monkeypatch):
+def test_connect_time_is_measured_without_a_reset_if_no_ssh_connection_is_open(monkeypatch):
     connection, shell = Connection("ssh"), Shell(monkeypatch)
     monkeypatch.setattr(_connection, "is_open", lambda _connection: False)
 
@@ -131,7 +133,7 @@ def test_broken_shell_is_detected_on_an_open_connection(monkeypatch):
         )
 
 
-def test_connect_time_is_unknown_for_other_plugins_without_a_reset(monkeypatch):
+def test_connect_time_is_unknown_with_paramiko_if_reconnect_is_false(monkeypatch):
     connection = Connection("paramiko_ssh")
 
     measured = measure(connection, Shell(monkeypatch), 2, False, through_channel)
@@ -174,7 +176,7 @@ def test_expired_password_fix_suggests_passwd():
     assert ShellError(said).as_problem("server")["fix"] == fix
 
 
-def test_message_omits_an_unknown_user_name():
+def test_shell_error_message_omits_the_ssh_user_name_if_it_is_unknown():
     message = ShellError("no").as_problem(None)["message"]
 
     assert message == "The SSH user can log in, but its shell does not run commands: no."
@@ -201,7 +203,9 @@ def test_timeouts_are_read_from_the_connection_plugin(connection, timeouts):
         (None, (30, "default"), "a variable of the host"),
     ],
 )
-def test_real_origin_of_a_play_context_timeout_is_found(monkeypatch, cli, default, origin):
+def test_timeout_keyword_is_traced_back_to_the_cli_option_ansible_cfg_or_a_host_variable(
+    monkeypatch, cli, default, origin
+):
     monkeypatch.setattr("ansible.context.CLIARGS", {"timeout": cli})
     monkeypatch.setattr(C.config, "get_config_value_and_origin", lambda name: default)
 

@@ -44,7 +44,7 @@ SHELL = ShellModule()
     ("greeting", "environment"),
     [("", {}), ("echo Welcome, and k8n-cluster-python; ", {"LC_ALL": "C", "X": "a 'b"})],
 )
-def test_channel_returns_round_trips_and_probe_results(
+def test_probe_piped_to_the_remote_python_returns_round_trip_times_and_host_data(
     greeting: str, environment: dict[str, str]
 ) -> None:
     prefix = SHELL.env_prefix(**environment)
@@ -112,7 +112,9 @@ KEEP_READING = "; exec >&-; cat > /dev/null"
         ),
     ],
 )
-def test_unexpected_channel_output_is_an_error(remote: str, reason: str) -> None:
+def test_unexpected_or_missing_output_from_the_remote_python_raises_a_channel_error(
+    remote: str, reason: str
+) -> None:
     with pytest.raises(ChannelError) as raised:
         # Only the no-response case waits for its timeout. The others get a long one, for busy machines.
         pipe(remote, samples=0, seconds=2.0 if reason.startswith("no response") else 60.0)

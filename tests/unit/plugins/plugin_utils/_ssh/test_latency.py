@@ -48,7 +48,7 @@ class Echo:
         return data
 
 
-def test_ping_pong_times_each_round_trip():
+def test_each_byte_echoed_by_the_host_is_timed_as_one_round_trip():
     clock = itertools.accumulate(itertools.cycle([10.0, 0.25]))
     echo = Echo(before=b"Welcome to node1!\r\n")
 
@@ -56,14 +56,14 @@ def test_ping_pong_times_each_round_trip():
     assert echo.sent[1:] == [b"a", b"b", b"c"]
 
 
-def test_ping_pong_rejects_a_wrong_echo():
+def test_latency_measurement_fails_if_the_host_echoes_a_different_byte():
     echo = Echo(spoil=b"?")
 
     with pytest.raises(ChannelError, match=r"b'b' was sent and b'\?' came back"):
         ping_pong(echo.send, echo.receive, 3, lambda: 0.0)
 
 
-def test_strict_ping_pong_rejects_a_login_banner():
+def test_login_banner_before_the_echo_is_an_error_only_in_strict_mode():
     parts = [b"Welcome\n", b"k8n-cluster-echo\n"]
 
     assert ping_pong(lambda data: None, lambda: parts.pop(0), 0, lambda: 0.0) == []
@@ -73,12 +73,12 @@ def test_strict_ping_pong_rejects_a_login_banner():
         ping_pong(lambda data: None, lambda: parts.pop(0), 0, lambda: 0.0, strict=True)
 
 
-def test_ping_pong_fails_without_an_answer():
+def test_latency_measurement_fails_if_the_host_does_not_echo():
     with pytest.raises(ChannelError, match="nothing there"):
         ping_pong(lambda data: None, Echo().receive, 3, lambda: 0.0)
 
 
-def test_spread_gives_min_median_p95_and_max_in_milliseconds():
+def test_round_trip_statistics_are_min_median_p95_and_max_in_milliseconds():
     assert spread([0.001 * number for number in range(1, 22)]) == {
         "min": 1.0,
         "median": 11.0,
@@ -87,7 +87,7 @@ def test_spread_gives_min_median_p95_and_max_in_milliseconds():
     }
 
 
-def test_spread_of_one_sample():
+def test_all_round_trip_statistics_are_equal_if_there_is_only_one_sample():
     assert spread([0.0004567]) == {"min": 0.457, "median": 0.457, "p95": 0.457, "max": 0.457}
 
 
@@ -130,7 +130,7 @@ def test_local_connection_passes_without_measurements():
     }
 
 
-def test_slow_connect_warns():
+def test_slow_ssh_login_warns():
     timeouts = Timeouts(60.0, "/etc/ansible/ansible.cfg", 62.0)
 
     assert problems_of(ssh(connect=16.2, timeouts=timeouts)) == [
@@ -158,11 +158,11 @@ def test_high_round_trip_time_warns():
     ]
 
 
-def test_whole_command_times_do_not_trigger_the_round_trip_warning():
+def test_high_latency_does_not_warn_if_it_was_measured_with_whole_commands():
     assert problems_of(ssh(round_trips=[0.4] * 10, method="command")) == []
 
 
-def test_a_single_late_round_trip_is_no_problem():
+def test_single_slow_round_trip_among_fast_ones_does_not_warn():
     assert problems_of(ssh(round_trips=[0.001, 0.001, 2.0])) == []
 
 
@@ -191,7 +191,7 @@ def test_timeout_fix_refers_to_where_the_value_was_set():
     )
 
 
-def test_short_timeout_warning_has_message_and_fix():
+def test_short_timeout_warning_shows_the_login_time_and_suggests_a_longer_timeout():
     assert problems_of(ssh(connect=4.25))[0] == {
         "id": "ssh_timeout_short",
         "severity": "warn",

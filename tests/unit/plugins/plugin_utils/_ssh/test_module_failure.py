@@ -28,7 +28,7 @@ PING = Fix(
     "Correct the error that a verbose ping reports.",
     [on_control_node("ansible all -m ansible.builtin.ping -vvvv", purpose="To find the cause")],
 )
-# A traceback quotes the module, which is one line of a hundred thousand characters and more.
+# A traceback quotes the module's payload, a single line of over 100,000 characters.
 ZIP = "    zip_data='" + "UEsDBBQAAAAIAAEOd11zbilzYwAAAHkAAAATAAAAYW5z" * 5000 + "'"
 
 
@@ -60,7 +60,7 @@ ZIP = "    zip_data='" + "UEsDBBQAAAAIAAEOd11zbilzYwAAAHkAAAATAAAAYW5z" * 5000 +
         ),
     ],
 )
-def test_missing_python_is_recognised(result, message):
+def test_missing_python_interpreter_is_reported_as_python_missing(result, message):
     assert module_failure(result) == problem_of(
         "python_missing", "block", f"Ansible cannot find Python on this host: {message}.", INSTALL
     )
@@ -97,7 +97,7 @@ def test_missing_python_is_recognised(result, message):
         ),
     ],
 )
-def test_outdated_python_is_recognised(result, message):
+def test_python_too_old_for_ansible_is_reported_as_python_missing(result, message):
     started = time.process_time()
 
     assert module_failure(result) == problem_of(
@@ -136,7 +136,9 @@ def test_outdated_python_is_recognised(result, message):
         ({"module_stdout": "\x00\x1b[31m\x07" * 3 + "bad", "msg": ""}, "[31m" * 3 + "bad"),
     ],
 )
-def test_other_module_failures_are_probe_failed(result, said):
+def test_unrecognised_module_failure_is_reported_as_probe_failed_with_its_last_output_line(
+    result, said
+):
     assert module_failure(result) == problem_of(
         "probe_failed", "block", f"Ansible's modules do not run on this host: {said}.", PING
     )
@@ -149,7 +151,7 @@ def test_other_module_failures_are_probe_failed(result, said):
         "FileNotFoundError: [Errno 2] No usable temporary directory found in ['/tmp', '/home/server']",
     ],
 )
-def test_full_or_unusable_temporary_directory_has_its_own_fix(said):
+def test_fix_for_a_full_or_unusable_temporary_directory_suggests_checking_space_and_modes(said):
     assert module_failure(
         {"module_stdout": "", "module_stderr": f"Traceback\n{said}\n"}
     ) == problem_of(
@@ -181,7 +183,7 @@ def test_full_or_unusable_temporary_directory_has_its_own_fix(said):
         ),
     ],
 )
-def test_failure_to_create_remote_tmp_is_recognised(tail, said):
+def test_failure_to_create_remote_tmp_is_reported_with_the_mkdir_error(tail, said):
     text = (
         "Failed to create temporary directory. In some cases, you may have been able to "
         "authenticate and did not have permissions on the target directory. Failed command was: "
@@ -204,10 +206,10 @@ def test_failure_to_create_remote_tmp_is_recognised(tail, said):
     )
 
 
-def test_other_connection_error_is_not_a_remote_tmp_failure():
+def test_refused_ssh_connection_is_not_reported_as_a_remote_tmp_failure():
     assert no_tmpdir("Failed to connect to the host via ssh: Connection refused") is None
 
 
 @pytest.mark.parametrize(("text", "line"), [("a.\nb.\n\n", "b"), ("", ""), (" \n\t", "")])
-def test_one_line_returns_the_last_non_empty_line(text, line):
+def test_multi_line_error_output_is_reduced_to_its_last_non_empty_line(text, line):
     assert one_line(text) == line

@@ -58,7 +58,7 @@ class Connection:
 CAT = [b"ssh", b"-o", b"User=server", b"-T", b"-o", b"BatchMode=yes", b"10.10.1.2", b"exec cat"]
 
 
-def test_channel_command_with_key_authentication():
+def test_key_based_login_opens_the_channel_with_ssh_in_batch_mode_running_cat():
     assert channel_command(Connection()) == CAT
 
 
@@ -82,7 +82,7 @@ def test_password_login_reuses_the_open_connection_without_sshpass(monkeypatch, 
 
 
 @pytest.mark.parametrize("executable", ["false", "/nowhere/ssh"])
-def test_password_login_has_no_channel_without_an_open_connection(executable):
+def test_no_channel_is_opened_for_a_password_login_unless_a_connection_is_already_open(executable):
     assert channel_command(Connection(password="secret", executable=executable)) is None
 
 
@@ -103,7 +103,9 @@ def test_open_connection_is_detected_by_its_control_socket(tmp_path, monkeypatch
 
 
 @pytest.mark.parametrize("own", [[], [b"-o", b"ControlPath=/run/%C"]])
-def test_ssh_is_queried_if_the_control_socket_path_is_unknown(monkeypatch, own):
+def test_open_connection_is_detected_with_ssh_o_check_if_the_control_path_is_unknown(
+    monkeypatch, own
+):
     monkeypatch.setattr(_ssh_channel, "_is_open", lambda command: command[-2:])
     connection = Connection()
     connection.own = own
@@ -138,7 +140,7 @@ def test_closed_missing_or_unresponsive_channel_is_an_error(monkeypatch, command
     assert time.monotonic() - started < 25
 
 
-def test_missing_later_response_is_an_error(monkeypatch):
+def test_channel_that_stops_responding_after_its_first_reply_raises_an_error(monkeypatch):
     with Channel([b"head", b"-n", b"1"]) as channel:
         channel.send(b"hello\n")
         assert channel.receive() == b"hello\n"

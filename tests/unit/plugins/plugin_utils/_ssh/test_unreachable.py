@@ -173,13 +173,13 @@ VERBOSE = (
         ),
     ],
 )
-def test_each_ssh_error_has_its_message_and_fix(text, line, fix):
+def test_each_ssh_connection_error_is_reported_with_its_cause_and_a_specific_fix(text, line, fix):
     assert unreachable(text, "n1", "server") == problem_of(
         "unreachable", "block", f"Ansible cannot connect to server@n1: {line}.", fix
     )
 
 
-def test_message_omits_an_unknown_user():
+def test_connection_error_message_omits_the_ssh_user_if_it_is_unknown():
     message = unreachable("Boom", "n1")["message"]
 
     assert message == "Ansible cannot connect to n1: Boom."
@@ -201,7 +201,8 @@ def test_hostile_output_lines_are_sanitised_and_truncated():
     assert relevant_lines(text) == ["one [2J two", "x" * 200]
 
 
-# SEVERAL has OpenSSH output, in which follow-up errors may hide the cause, with the expected cause and part of the fix.
+# Each entry of SEVERAL has OpenSSH output in which follow-up errors may hide the cause, the expected cause, and part of
+# the expected fix.
 KEY = "/home/me/.ssh/cluster"
 DENIED = "server@n1: Permission denied (publickey)."
 SEVERAL = [

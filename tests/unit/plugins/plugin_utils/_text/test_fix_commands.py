@@ -67,7 +67,7 @@ OUTPUTS = {
 
 
 @pytest.mark.parametrize("name", OUTPUTS)
-def test_printed_command_runs_in_a_shell(name):
+def test_fix_command_in_every_output_format_can_be_pasted_into_a_shell(name):
     output, where = OUTPUTS[name]
     (command,) = printed(output())
     assert (shell(command.line), command.where, command.user) == (VALUE, where, "root")
@@ -81,7 +81,7 @@ def test_command_in_the_html_report_runs_in_a_shell():
     assert shell(html.unescape(line)) == VALUE
 
 
-def test_grouped_hosts_get_their_own_commands_and_no_placeholder():
+def test_fix_shared_by_several_hosts_prints_a_separate_command_with_each_real_host_name():
     hosts = {
         name: warn("x", "Found.", f"Rename {name}.", [on_host(["echo", name])])
         for name in ("n1", "n2")
@@ -93,7 +93,7 @@ def test_grouped_hosts_get_their_own_commands_and_no_placeholder():
 
 
 @pytest.mark.parametrize("problem", [PROBLEM, PLAIN], ids=["with commands", "as in 0.1.0"])
-def test_a_stored_report_is_schema_1_and_merges_unchanged(problem):
+def test_saved_json_report_matches_schema_version_1_and_its_problems_load_back_unchanged(problem):
     stored = json.loads(json.dumps(document(report(n1=problem))))
     jsonschema.validate(stored, json.loads((ROOT / "docs/preflight.schema.json").read_text()))
     assert stored["schema_version"] == 1
@@ -102,12 +102,12 @@ def test_a_stored_report_is_schema_1_and_merges_unchanged(problem):
 
 
 @pytest.mark.parametrize("commands", [None, 7, ["echo"], [{"line": 1}], [on_host("echo other")]])
-def test_commands_that_are_damaged_or_not_in_the_text_are_ignored(commands):
+def test_stored_fix_commands_are_ignored_if_malformed_or_absent_from_the_fix_text(commands):
     fix = fix_of({**PLAIN, "commands": commands})
     assert (fix, fix.commands) == ("Add CPUs.", ())
 
 
-def test_text_from_a_host_does_not_become_a_command():
+def test_multi_line_text_from_a_host_cannot_forge_an_extra_fix_command():
     forged = "x\nRun on the control node:\n  echo forged"
     problem = block("swap_on", forged, f"Rename {forged}", [on_host(["echo", forged])])
     for output in (
@@ -118,7 +118,7 @@ def test_text_from_a_host_does_not_become_a_command():
         assert [each.where for each in printed(output)] == ["n1"]
 
 
-def test_ssh_commands_quote_inventory_values_and_take_nothing_from_the_host():
+def test_suggested_ssh_commands_quote_inventory_values_and_omit_paths_from_the_error_text():
     assert printed(unreachable("new", "a b", "me")["fix"])[0].line == "ssh -vvv 'me@a b'"
     assert "/etc/passwd" not in unreachable('Load key "/etc/passwd": bad permissions', "a")["fix"]
 
@@ -126,12 +126,16 @@ def test_ssh_commands_quote_inventory_values_and_take_nothing_from_the_host():
 @pytest.mark.parametrize(
     ("named", "line"), [("/a {b}", "chmod 600 '/a {b}'"), ("/other", "chmod 600 FILE")]
 )
-def test_the_configured_key_is_filled_in_only_if_ssh_names_it(named, line):
+def test_chmod_command_names_the_configured_private_key_only_if_the_ssh_error_mentions_it(
+    named, line
+):
     problem = unreachable(f'Load key "{named}": bad permissions', "a", key_file="/a {b}")
     assert [each.line for each in printed(problem["fix"])] == [line]
 
 
-def test_the_cluster_directory_is_filled_in(tmp_path, monkeypatch):
+def test_install_command_uses_the_current_cluster_directory_instead_of_a_placeholder(
+    tmp_path, monkeypatch
+):
     monkeypatch.chdir(tmp_path)
     assert "NAME" in collection.installing(collection.IN_A_VENV)["purpose"]
     (tmp_path / ".k8n/controller/current").mkdir(parents=True)
@@ -139,13 +143,13 @@ def test_the_cluster_directory_is_filled_in(tmp_path, monkeypatch):
     assert collection.installing(collection.IN_A_VENV)["line"].endswith("k8n_dir=. && . ./activate")
 
 
-def test_only_a_known_journal_gets_a_command():
+def test_journalctl_command_is_suggested_only_for_a_known_systemd_unit():
     (command,) = printed(journal_fix("Fix the error in the etcd journal.", "n1"))
     assert command[:3] == ("journalctl -u etcd -n 50", "n1", "root")
     assert journal_fix("Fix the error in the other journal.", "n1") is None
 
 
-def test_a_problem_is_plain_data():
+def test_fix_in_a_problem_is_a_plain_str_and_not_a_subclass():
     """ansible-core 2.19 and later do not accept subclasses of str in a result."""
     assert warn("x", "Found.", Fix("Do this.", [on_host("true")]))["fix"].__class__ is str
 
@@ -182,7 +186,7 @@ def in_sentences(source):
     return [line for line in lines if COMMAND.search(line) and SENTENCE.search(line)]
 
 
-def test_in_sentences_distinguishes_prose_from_a_bare_command():
+def test_source_scanner_flags_a_command_inside_a_sentence_but_not_a_standalone_command():
     assert in_sentences("""fix = "On this host run 'systemctl start etcd'." """)
     assert in_sentences('fix = f"Then {ADOPT} records it"')
     assert in_sentences('error = "git is missing: apt-get install git"')

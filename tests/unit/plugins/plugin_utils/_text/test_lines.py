@@ -17,7 +17,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text import lines, wo
         ("abc\u202etxt.exe", "abctxt.exe"),
     ],
 )
-def test_nothing_that_moves_the_cursor_is_printed(raw: str, shown: str) -> None:
+def test_escape_sequences_and_control_characters_are_removed_from_terminal_output(
+    raw: str, shown: str
+) -> None:
     assert lines.printable(raw) == shown
 
 
@@ -40,7 +42,9 @@ def test_nothing_that_moves_the_cursor_is_printed(raw: str, shown: str) -> None:
         ("abc", 0, ""),
     ],
 )
-def test_a_line_never_gets_wider_than_its_columns(words: str, columns: int, shown: str) -> None:
+def test_long_line_is_truncated_with_an_ellipsis_to_fit_the_terminal_width(
+    words: str, columns: int, shown: str
+) -> None:
     assert lines.clip(words, columns) == shown
     assert lines.width(shown) <= columns
 

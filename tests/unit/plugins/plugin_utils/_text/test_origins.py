@@ -71,5 +71,7 @@ def test_fix_refers_to_where_the_setting_was_set(
         ("var: x", "Set the variable x to -o A where it is defined, in the inventory or with -e"),
     ],
 )
-def test_command_line_option_is_offered_only_if_it_takes_precedence(origin: str, said: str) -> None:
+def test_fix_offers_a_command_line_option_only_if_that_would_override_the_current_value(
+    origin: str, said: str
+) -> None:
     assert origins.change_or_run_with(origin, KEY, "--x", "-o A") == said

@@ -43,7 +43,9 @@ def endless() -> list[Any]:
     st.none() | st.booleans() | st.integers() | st.floats() | st.text() | st.binary() | st.dates(),
     lambda inner: st.lists(inner) | st.tuples(inner, inner) | st.dictionaries(st.text(), inner),
 ))  # fmt: skip
-def test_show_matches_repr_up_to_its_length_limit(value: Any) -> None:
+def test_value_quoted_in_a_message_equals_its_repr_if_short_and_is_truncated_if_long(
+    value: Any,
+) -> None:
     if value is None:
         assert show(value) == "nothing"
     elif len(written := repr(value).replace("None", "nothing")) < 60 and "nothing" not in written:
@@ -62,7 +64,9 @@ def test_show_matches_repr_up_to_its_length_limit(value: Any) -> None:
         ({"a": None, "b": {1}}, "{'a': None, 'b': {1}}"),
     ],
 )
-def test_show_does_not_traverse_beyond_its_length_limit(value: object, shown: str) -> None:
+def test_huge_or_recursive_value_is_truncated_for_a_message_in_under_a_second(
+    value: object, shown: str
+) -> None:
     started = time.process_time()
 
     assert show(value) == shown
@@ -70,7 +74,7 @@ def test_show_does_not_traverse_beyond_its_length_limit(value: object, shown: st
     assert time.process_time() - started < 1
 
 
-def test_show_stops_at_its_depth_limit() -> None:
+def test_deeply_nested_value_is_truncated_at_the_depth_limit_when_quoted_in_a_message() -> None:
     shown = show(deep(100000), 5000)
 
     assert "..." in shown
@@ -78,7 +82,7 @@ def test_show_stops_at_its_depth_limit() -> None:
     assert len(shown) < 5000
 
 
-def test_show_never_decrypts() -> None:
+def test_vault_encrypted_value_is_never_decrypted_when_quoted_in_a_message() -> None:
     class AnsibleVaultEncryptedUnicode:
         """A stand-in for the class of ansible-core before 2.19, whose repr() reveals the secret."""
 
@@ -102,14 +106,16 @@ def test_show_never_decrypts() -> None:
         (bomb(), "[" * 40),
     ],
 )
-def test_printable_replaces_control_characters_and_truncates(text: object, shown: str) -> None:
+def test_untrusted_text_is_truncated_and_its_control_characters_become_question_marks(
+    text: object, shown: str
+) -> None:
     assert printable(text).startswith(shown)
     assert printable(text).isprintable()
     assert len(printable(text)) <= 2003
 
 
 @pytest.mark.parametrize("value", [None, 3, "x", [], {}, [["x"] * 100] * 100, {"a": {"b": [1]}}])
-def test_ordinary_values_are_within_bounds(value: object) -> None:
+def test_ordinary_values_pass_the_size_and_nesting_limits(value: object) -> None:
     bounded(value)
 
 
@@ -162,6 +168,6 @@ def test_special_oversized_and_missing_files_are_rejected(tmp_path: Path) -> Non
         check_file(tmp_path / "none")
 
 
-def test_printable_lines_keeps_newlines_and_replaces_other_controls() -> None:
+def test_multi_line_untrusted_text_retains_newlines_but_loses_other_control_characters() -> None:
     assert printable_lines("a\n  b\n" * 5000) == "a\n  b\n" * 5000
     assert printable_lines("a\n\x1b[2J\r\nb\t") == "a\n?[2J?\nb?"

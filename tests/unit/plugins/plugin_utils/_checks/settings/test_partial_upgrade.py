@@ -41,7 +41,7 @@ def judged(settings: dict[str, Any], versions: object, server: str | None = "1.3
     return kept.check({}, {}, settings, {"n1": state}, None)["hosts"].get("n1")
 
 
-def test_newer_etcd_and_kubelet_than_kubespray_installs_block() -> None:
+def test_etcd_and_kubelet_newer_than_the_versions_that_kubespray_installs_block() -> None:
     assert judged(OLD, LEFT)["problems"] == [
         block(
             ID,
@@ -74,7 +74,7 @@ def test_newer_etcd_on_an_etcd_only_host_is_reported() -> None:
     ],
     ids=["it goes on", "it begins", "later patches", "another check says it"],
 )
-def test_check_passes_without_a_minor_version_downgrade(
+def test_unfinished_upgrade_check_passes_if_kubespray_would_not_downgrade_a_minor_version(
     settings: dict[str, Any], versions: object, server: str
 ) -> None:
     assert ID in judged(settings, versions, server)["passed"]
@@ -84,7 +84,7 @@ def test_check_passes_without_a_minor_version_downgrade(
     ("settings", "version", "reason"),
     [(OLD, None, "the version of etcd is not known."), ({}, "3.6.10", NO_SETTINGS)],
 )
-def test_check_is_unknown_without_versions_or_settings(
+def test_unfinished_upgrade_check_is_unknown_if_the_installed_or_target_version_is_unknown(
     settings: dict[str, Any], version: str | None, reason: str
 ) -> None:
     assert judged(settings, {"etcd": version}, None)["unknown"] == [{"id": ID, "reason": reason}]
@@ -95,6 +95,6 @@ def test_host_without_valid_versions_has_no_findings(versions: object) -> None:
     assert judged(OLD, versions, None) is None
 
 
-def test_template_from_a_host_never_enters_the_message() -> None:
+def test_jinja_template_in_a_version_returned_by_a_host_never_appears_in_the_message() -> None:
     (found,) = judged(OLD, {"etcd": "9.9 {{ lookup('pipe', 'evil') }}"}, None)["problems"]
     assert "evil" not in found["message"]

@@ -75,7 +75,9 @@ def released(name):
         (b"{\xff}", "can't decode"),
     ],
 )
-def test_an_unreadable_file_is_named_and_kept(tmp_path, file, content, cause):
+def test_unreadable_state_file_raises_an_error_with_its_name_and_is_never_overwritten(
+    tmp_path, file, content, cause
+):
     path = put(tmp_path, file, content)
     with pytest.raises(StateError, match=f"{path.name} cannot be read: .*{cause}"):
         file.read(tmp_path)
@@ -84,7 +86,9 @@ def test_an_unreadable_file_is_named_and_kept(tmp_path, file, content, cause):
     assert path.read_bytes() == content
 
 
-def test_adopt_keeps_a_copy_of_a_damaged_file_and_refuses_a_newer_one(tmp_path):
+def test_adopt_backs_up_a_damaged_state_file_before_replacing_it_but_refuses_a_newer_format(
+    tmp_path,
+):
     damaged = b'{"version": 1, "hosts": {"a": {"b": 3}}}'
     path = put(tmp_path, drift.STATE, damaged)
     drift.STATE.write(tmp_path, EMPTY, check_mode=True, adopt=True)
@@ -99,7 +103,7 @@ def test_adopt_keeps_a_copy_of_a_damaged_file_and_refuses_a_newer_one(tmp_path):
         drift.STATE.write(tmp_path, EMPTY, adopt=True)
 
 
-def test_a_failed_write_leaves_the_old_file(tmp_path, monkeypatch):
+def test_failed_write_leaves_the_previous_state_file_unchanged(tmp_path, monkeypatch):
     def full(_descriptor):
         raise OSError(28, "No space left on device")
 
@@ -113,7 +117,7 @@ def test_a_failed_write_leaves_the_old_file(tmp_path, monkeypatch):
     assert [each.read_text() for each in path.parent.iterdir()] == [EMPTY]
 
 
-def test_released_files_load_without_loss():
+def test_state_files_written_by_earlier_releases_load_without_data_loss():
     assert deployed.STATE.loads(released("deployed")).text() == released("deployed")
     assert drift.STATE.dumps({"hosts": drift.STATE.loads(released("hosts"))}) == released("hosts")
     assert run.TIMES.loads(released("steps")) == json.loads(released("steps"))
@@ -141,7 +145,7 @@ def repository(directory, rules):
     git.protect(directory)
 
 
-def test_state_is_not_ignored_by_the_gitignore_of_the_first_release(tmp_path):
+def test_shared_state_files_are_not_ignored_by_the_gitignore_that_the_first_release_wrote(tmp_path):
     repository(tmp_path, "/.k8n/*\n!/.k8n/init.json\n/activate\n/logs/\n/reports/\n")
     (tmp_path / "logs").mkdir()
     assert not [*git.warnings(tmp_path)]
@@ -153,7 +157,7 @@ def test_state_is_not_ignored_by_the_gitignore_of_the_first_release(tmp_path):
     assert next(git.warnings(tmp_path)).endswith(".gitignore: /batches/")
 
 
-def test_an_ignored_state_directory_is_reported_with_a_working_command(tmp_path):
+def test_git_ignored_state_directory_causes_a_warning_whose_command_fixes_it(tmp_path):
     repository(tmp_path, ".k8n/\n")
     warning = next(git.warnings(tmp_path))
     assert warning.startswith("git ignores .k8n/deployed.json, ")
