@@ -87,7 +87,9 @@ def awx() -> Iterator[str]:
     not any(Path(folder, "ansible_collections/awx/awx").is_dir() for folder in sys.path),
     reason="it takes the collection awx.awx, which the package ansible has up to version 13",
 )
-def test_workflow_has_one_node_per_batch_followed_by_the_merge(awx: str, tmp_path: Path) -> None:
+def test_awx_workflow_has_one_job_per_batch_followed_by_a_job_that_merges_the_reports(
+    awx: str, tmp_path: Path
+) -> None:
     [play] = re.findall(
         r"^```yaml\n(- name: Run preflight as.+?)^```", (ROOT / "docs/automation.md").read_text(), re.M | re.S
     )  # fmt: skip

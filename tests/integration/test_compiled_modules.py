@@ -57,13 +57,13 @@ def seen(folder: Path, settings: dict[str, str], python: str = "/usr/bin/python3
     ],
     ids=["without", "switched off", "as a file", "pipelining"],
 )
-def test_host_compiles_each_file_once(
+def test_module_utils_are_compiled_only_once_on_the_host_if_the_callback_is_enabled(
     settings: dict[str, str], wanted: Any, tmp_path: Path
 ) -> None:
     assert seen(tmp_path, settings) == wanted
 
 
-def test_nothing_is_imported_from_the_working_directory(tmp_path: Path) -> None:
+def test_module_does_not_import_python_files_from_its_working_directory(tmp_path: Path) -> None:
     """Pipelining puts the working directory on sys.path; the local connection uses the playbook's directory."""
     (tmp_path / "functools.py").write_text("raise SystemExit('planted')")
     assert seen(tmp_path, {**ENABLED, "ANSIBLE_PIPELINING": "true"}) == QUICK

@@ -108,7 +108,9 @@ def prod(
     shutil.rmtree(directory)
 
 
-def test_output_shows_the_activate_command(prod: tuple[Path, Ran]) -> None:
+def test_controller_playbook_prints_the_command_to_source_the_activate_script(
+    prod: tuple[Path, Ran],
+) -> None:
     directory, ran = prod
     assert f"\n. '{directory}/activate'\n" in ran.output
 
@@ -135,14 +137,16 @@ def index_host() -> str:
     return host
 
 
-def test_ansible_is_byte_compiled_but_its_collections_are_not(prod: tuple[Path, Ran]) -> None:
+def test_installation_byte_compiles_ansible_core_but_not_the_bundled_collections(
+    prod: tuple[Path, Ran],
+) -> None:
     (packages,) = (prod[0] / ".k8n/controller/current").glob("venv/lib/python*/site-packages")
     # No run imports this module, so only the installation can have compiled it.
     assert list(packages.glob("ansible/cli/__pycache__/pull.*.pyc"))
     assert not list(packages.glob("ansible_collections/community/**/*.pyc"))
 
 
-def test_a_second_run_changes_nothing(prod: tuple[Path, Ran]) -> None:
+def test_second_run_of_the_controller_playbook_changes_nothing(prod: tuple[Path, Ran]) -> None:
     directory, _ran = prod
     before = tree(directory)
     # Omit the proxy and the repository, which only affect where files are downloaded from.
@@ -153,7 +157,9 @@ def test_a_second_run_changes_nothing(prod: tuple[Path, Ran]) -> None:
 
 
 @pytest.mark.parametrize("playbook", ["kubespray", "deploy"])
-def test_our_playbooks_import_kubespray(prod: tuple[Path, Ran], playbook: str) -> None:
+def test_installed_playbooks_pass_the_syntax_check_and_list_kubesprays_tasks(
+    prod: tuple[Path, Ran], playbook: str
+) -> None:
     directory, _ran = prod
     said = tasks_of_kubespray(directory, playbook)
     release = re.escape(str(directory / ".k8n" / "controller" / VERSION.replace("/", "-")))
@@ -165,7 +171,9 @@ def test_our_playbooks_import_kubespray(prod: tuple[Path, Ran], playbook: str) -
 
 
 @pytest.mark.parametrize("shell", ["sh", "bash", "zsh"])
-def test_activate_and_deactivate(prod: tuple[Path, Ran], shell: str) -> None:
+def test_activate_sets_the_shell_environment_and_deactivate_restores_it(
+    prod: tuple[Path, Ran], shell: str
+) -> None:
     if not shutil.which(shell):
         pytest.skip(f"{shell} is not installed: apt-get install {shell}")
     directory, _ran = prod
@@ -276,7 +284,7 @@ def current(directory: Path) -> str:
 
 
 @pytest.mark.slow
-def test_upgrade_in_place_and_rollback(
+def test_kubespray_can_be_upgraded_in_the_same_directory_and_rolled_back_without_reinstalling(
     small: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # Simulate a messy user environment: a half-installed collection, PIP_USER, and a required package that is already

@@ -97,7 +97,7 @@ def rows_of(text: str) -> tuple[str, list[str]]:
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_good_configuration_has_no_findings(cluster: Path) -> None:
+def test_preflight_reports_no_problems_with_a_correct_ansible_cfg(cluster: Path) -> None:
     (cluster / "ansible.cfg").write_text(GOOD)
     ran = run("ansible-playbook", "k8n.cluster.preflight", cwd=cluster)
     assert ran.code == 0, ran.output[-3000:]
@@ -112,7 +112,7 @@ def test_good_configuration_has_no_findings(cluster: Path) -> None:
     assert not (cluster / "reports").exists()
 
 
-def test_probe_reports_the_sshd_limits(cluster: Path) -> None:
+def test_node_probe_returns_maxsessions_and_maxstartups_of_the_real_sshd(cluster: Path) -> None:
     (cluster / "ansible.cfg").write_text(GOOD)
     ran = run("ansible", "ctl", "-m", "k8n.cluster.node_probe", cwd=cluster)
     probe = json.loads(ran.output.partition("=> ")[2])
@@ -124,7 +124,7 @@ def test_probe_reports_the_sshd_limits(cluster: Path) -> None:
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_each_configuration_mistake_is_reported_with_its_fix(cluster: Path) -> None:
+def test_each_mistake_in_ansible_cfg_is_reported_with_its_fix(cluster: Path) -> None:
     config, facts = cluster / "ansible.cfg", cluster / "facts"
     facts.mkdir()
     facts.chmod(0o777)
@@ -168,7 +168,9 @@ def test_each_configuration_mistake_is_reported_with_its_fix(cluster: Path) -> N
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_failed_preflight_tasks_become_blocking_findings(cluster: Path) -> None:
+def test_preflight_fails_if_its_control_node_or_etcd_quorum_task_could_not_run(
+    cluster: Path,
+) -> None:
     (cluster / "ansible.cfg").write_text(GOOD)
     # Simulate the registered results of failed tasks.
     given = {

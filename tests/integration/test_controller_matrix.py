@@ -29,7 +29,7 @@ def table() -> Iterator[list[str]]:
 
 
 @pytest.mark.parametrize("python", PYTHONS, ids=lambda python: python.path)
-def test_installation_into_an_empty_directory(
+def test_kubespray_installs_with_each_supported_python_and_other_pythons_are_refused(
     python: pythons.Python, table: list[str], tmp_path: Path, repository: Path
 ) -> None:
     directory = tmp_path / "prod"

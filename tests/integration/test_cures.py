@@ -44,7 +44,7 @@ NOT_SHOWN = {
 }
 
 
-def test_every_check_has_a_tested_fix_or_a_listed_exemption() -> None:
+def test_suggested_fix_of_every_non_host_check_is_tested_or_listed_as_exempt() -> None:
     scenes = [*SCENES.values(), load.LITTLE_MEMORY]
     cured = {check for scene in scenes for way in scene.ways for check in way} | KUBESPRAY_CHECKS
     assert cured & NOT_SHOWN.keys() == set()
@@ -66,7 +66,9 @@ def play(scene: Scene, folder: Path) -> None:
 @pytest.mark.usefixtures("kubespray")
 @pytest.mark.parametrize("name", SCENES)
 @pytest.mark.slow
-def test_reported_fixes_resolve_the_findings(name: str, tmp_path: Path) -> None:
+def test_preflight_finds_no_problems_after_its_suggested_fixes_are_applied(
+    name: str, tmp_path: Path
+) -> None:
     play(SCENES[name], tmp_path / "my cluster")
 
 
@@ -75,11 +77,13 @@ def test_reported_fixes_resolve_the_findings(name: str, tmp_path: Path) -> None:
     reason="it takes root and mount namespaces to have another /proc/meminfo",
 )
 @pytest.mark.usefixtures("kubespray")
-def test_fixes_for_low_memory_resolve_the_finding(tmp_path: Path) -> None:
+def test_low_control_node_memory_warning_disappears_after_either_suggested_fix(
+    tmp_path: Path,
+) -> None:
     play(load.LITTLE_MEMORY, tmp_path / "my cluster")
 
 
-def test_facts_playbook_named_in_a_fix_exists(kubespray: Path) -> None:
+def test_kubespray_has_the_facts_playbook_that_preflight_recommends(kubespray: Path) -> None:
     assert (kubespray / "playbooks" / "facts.yml").is_file()
 
 

@@ -54,7 +54,7 @@ def test_prepare_sets_the_hostname_and_makes_sudo_fast(demo: None, host: str) ->
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("demo", "kubespray")
-def test_without_a_mirror_the_demo_runs_up_to_the_first_download() -> None:
+def test_demo_without_a_mirror_runs_kubespray_up_to_its_first_download() -> None:
     demo = run(sys.executable, str(DEMO), "--first-download")
     assert demo.code == 0, demo.output[-3000:]
     assert "The three mistakes were named by preflight, fixed by prepare" in demo.output
@@ -94,7 +94,9 @@ AUDIT = [
         ),
     ],
 )
-def test_ignore_assert_errors_stops_before_any_host_is_changed(given: str, said: str) -> None:
+def test_deploy_refuses_ignore_assert_errors_before_any_host_is_changed(
+    given: str, said: str
+) -> None:
     ran = deploy("-b", "-e", given)
     assert ran.code == 2
     assert ran.tasks() == AUDIT
@@ -148,7 +150,7 @@ def even_inventory(demo: None) -> None:
     ],
     ids=["cluster", "upgrade_cluster", "remove_node"],
 )
-def test_even_etcd_is_rejected_unless_waived(playbook: list[str]) -> None:
+def test_even_etcd_member_count_is_rejected_unless_the_check_is_waived(playbook: list[str]) -> None:
     refused = even(*playbook)
     assert refused.code == 2
     assert refused.tasks()[-1] == AUDIT[-1]
@@ -271,7 +273,7 @@ def test_kubespray_does_not_start_if_prepare_failed_on_a_host() -> None:
 
 
 @pytest.mark.usefixtures("demo")
-def test_unknown_k8n_hosts_fails_the_run() -> None:
+def test_preflight_fails_if_k8n_hosts_names_no_host_or_group() -> None:
     ran = run("ansible-playbook", "k8n.cluster.preflight", "-e", "k8n_hosts=typo", cwd=WORK)
     assert ran.code == 2
     assert (
@@ -280,7 +282,7 @@ def test_unknown_k8n_hosts_fails_the_run() -> None:
 
 
 @pytest.mark.usefixtures("demo")
-def test_invalid_inventory_fails_the_run(tmp_path: Path) -> None:
+def test_preflight_fails_if_the_inventory_has_an_invalid_address(tmp_path: Path) -> None:
     (tmp_path / "typo.k8n.yml").write_text("plugin: k8n.cluster.ip_list\nnodes: 10.77.1.300\n")
     ran = run("ansible-playbook", "-i", str(tmp_path / "typo.k8n.yml"), "k8n.cluster.preflight")
     assert ran.code != 0
@@ -289,7 +291,7 @@ def test_invalid_inventory_fails_the_run(tmp_path: Path) -> None:
 
 
 @pytest.mark.usefixtures("demo", "kubespray")
-def test_user_playbook_can_import_our_playbooks(tmp_path: Path) -> None:
+def test_user_playbook_can_import_the_preflight_and_deploy_playbooks(tmp_path: Path) -> None:
     site = tmp_path / "site.yml"
     site.write_text(
         "- hosts: kube_control_plane\n  gather_facts: false\n  tasks:\n"

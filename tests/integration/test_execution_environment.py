@@ -192,12 +192,14 @@ def assert_ready(ran: Ran) -> None:
     assert re.search(r"n1 +Ready +control-plane ", ran.output)
 
 
-def test_ansible_navigator_deploys(served: Path, lab: Path, environment: dict[str, str]) -> None:
+def test_ansible_navigator_deploys_a_ready_node_from_the_execution_environment(
+    served: Path, lab: Path, environment: dict[str, str]
+) -> None:
     key = str(lab / "id_ed25519")
     assert_ready(navigator(served, environment, "site.yml", "-b", "--private-key", key))
 
 
-def test_ansible_runner_deploys_again(
+def test_ansible_runner_redeploys_the_cluster_from_the_execution_environment(
     served: Path, lab: Path, environment: dict[str, str], tmp_path: Path
 ) -> None:
     assert_ready(runner(served, lab, environment, tmp_path, "-p", "site.yml", "--cmdline=-b"))

@@ -52,7 +52,9 @@ def looked(kubespray: Path, lab: Path) -> Looked:
 
 
 @pytest.mark.parametrize("host", HOSTS)
-def test_faulty_host_has_exactly_the_expected_findings(looked: Looked, host: str) -> None:
+def test_preflight_reports_exactly_the_expected_problems_for_each_injected_fault(
+    looked: Looked, host: str
+) -> None:
     expected = {find.id: find for find in HOSTS[host].finds if find.at is None}
     found = {problem["id"]: problem for problem in looked.problems(host)}
     assert sorted(found) == sorted(expected), found
@@ -101,7 +103,9 @@ def test_healthy_hosts_have_no_findings_after_prepare(looked: Looked) -> None:
 
 
 @pytest.mark.parametrize("place", ["(controller)", "(inventory)", "(cluster)"])
-def test_findings_that_belong_to_no_host_are_as_expected(looked: Looked, place: str) -> None:
+def test_preflight_reports_exactly_the_expected_control_node_inventory_and_cluster_problems(
+    looked: Looked, place: str
+) -> None:
     expected = {find.id: find for fault in FAULTS for find in fault.finds if find.at == place}
     found = {problem["id"]: problem for problem in looked.problems(place)}
     assert sorted(found) == sorted(expected), found
@@ -121,7 +125,9 @@ def test_faulty_hosts_do_not_prevent_checks_on_the_others(looked: Looked) -> Non
     assert judged == {*HOSTS, *table.HEALTHY} - lost
 
 
-def test_host_output_is_sanitized_in_the_terminal_and_the_html_report(looked: Looked) -> None:
+def test_escape_codes_and_html_from_a_host_are_sanitized_in_terminal_and_html_output(
+    looked: Looked,
+) -> None:
     page = (looked.folder / "reports" / "preflight.html").read_text()
     for text in (looked.ran.output, page, json.dumps(looked.report)):
         assert "\x1b]0;owned" not in text
@@ -138,7 +144,7 @@ def test_host_output_is_sanitized_in_the_terminal_and_the_html_report(looked: Lo
         ("Test the network between the hosts", "true"),
     ],
 )
-def test_killed_run_leaves_nothing_on_the_hosts(
+def test_killed_preflight_leaves_no_process_socket_or_file_on_the_hosts(
     lab: Path, task: str, pipelining: str, request: pytest.FixtureRequest
 ) -> None:
     if task == "Test the network between the hosts":
@@ -228,7 +234,9 @@ def cured(looked: Looked, lab: Path, state: Path) -> cures.Cured:
 
 
 @pytest.mark.parametrize("host", HOSTS)
-def test_host_findings_are_gone_after_applying_the_fixes(cured: cures.Cured, host: str) -> None:
+def test_problems_of_each_host_disappear_after_the_suggested_fixes_are_applied(
+    cured: cures.Cured, host: str
+) -> None:
     assert cured.failures.get(host, "") == ""
     name = cured.names[host]
     if name is None:
@@ -248,7 +256,7 @@ def test_host_findings_are_gone_after_applying_the_fixes(cured: cures.Cured, hos
 
 
 @pytest.mark.parametrize("place", ["(controller)", "(inventory)", "(cluster)"])
-def test_findings_that_belong_to_no_host_are_gone_after_the_fixes(
+def test_control_node_inventory_and_cluster_problems_disappear_after_the_suggested_fixes(
     cured: cures.Cured, place: str
 ) -> None:
     assert cured.looked.problems(place) == []

@@ -136,7 +136,7 @@ all:
     os.getuid() != 0, reason="the host is this machine, and prepare must be root on it"
 )
 @pytest.mark.parametrize("keeps", [False, True])
-def test_hostname_follows_override_system_hostname(
+def test_host_is_renamed_only_if_override_system_hostname_is_true(
     keeps: bool, tmp_path: Path, kubespray: Path
 ) -> None:
     own = os.uname().nodename
@@ -163,7 +163,7 @@ all:
     assert f"+192.0.2.2 {f'{own} kube-1' if keeps else 'kube-1'}\n" in prepared.output
 
 
-def test_url_as_registry_host_is_rejected(tmp_path: Path, kubespray: Path) -> None:
+def test_preflight_rejects_a_registry_host_that_is_a_url(tmp_path: Path, kubespray: Path) -> None:
     ran = preflight(
         tmp_path,
         """\
@@ -228,7 +228,7 @@ def test_outdated_group_names_are_reported_with_their_hosts(
 AUDIT = ROOT / "tests/unit/plugins/plugin_utils/_kubespray/assertions/audit_tree.py"
 
 
-def test_audit_reports_failing_checks_that_cannot_be_waived(
+def test_audit_reports_failing_kubespray_assertions_that_cannot_be_waived(
     tmp_path: Path, kubespray: Path
 ) -> None:
     # run_once checks use the variables of the first host.
@@ -336,7 +336,9 @@ def can_say_that_it_is_rocky() -> bool:
 @pytest.mark.skipif(
     not can_say_that_it_is_rocky(), reason="it takes root and mount namespaces to be another system"
 )
-def test_prepare_runs_on_a_distribution_it_has_no_tasks_for(tmp_path: Path) -> None:
+def test_prepare_check_mode_succeeds_on_rocky_linux_without_distribution_specific_tasks(
+    tmp_path: Path,
+) -> None:
     (tmp_path / "os-release").write_text(ROCKY)
     (tmp_path / "hosts.ini").write_text(
         "[kube_control_plane]\nb2 ip=192.0.2.2 ansible_connection=local ansible_python_interpreter=/usr/bin/python3\n"
@@ -443,7 +445,7 @@ def ways(folder: Path, *words: str) -> set[str]:
         ("audit", "", AS_USER, "bastion"),
     ],
 )
-def test_hosts_behind_a_bastion_are_reached_as_in_kubespray(
+def test_ssh_goes_through_the_bastion_unless_the_host_sets_its_own_proxyjump(
     playbook: str, own: str, user: str, way: str, tmp_path: Path, kubespray: Path
 ) -> None:
     (tmp_path / "hosts.yaml").write_text(BEHIND % (own, user))

@@ -188,7 +188,7 @@ def note(version: str, rows: dict[str, str]) -> None:
 
 
 @pytest.mark.slow
-def test_audit_predicts_failures_of_per_host_checks(
+def test_audit_predicts_which_per_host_assertions_of_kubespray_fail(
     lab: Lab, kubespray: Path, version: str, tmp_path: Path
 ) -> None:
     hosts = {"h0": node(0)}
@@ -222,7 +222,7 @@ if os.environ.get("K8N_GATES") != "all":
 
 @pytest.mark.parametrize("gate", RUNS)
 @pytest.mark.slow
-def test_audit_predicts_failures_of_run_once_checks(
+def test_audit_predicts_which_run_once_assertions_of_kubespray_fail(
     gate: str, lab: Lab, kubespray: Path, version: str, tmp_path: Path
 ) -> None:
     given = TRIPS["runs"][gate]
@@ -250,7 +250,7 @@ def test_audit_predicts_failures_of_run_once_checks(
     note(version, {gate: "stops there, as said"})
 
 
-def test_no_check_fails_on_healthy_hosts(
+def test_audit_and_kubespray_agree_that_no_assertion_fails_on_healthy_hosts(
     lab: Lab, kubespray: Path, version: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     both = Both(
@@ -280,7 +280,7 @@ def test_no_check_fails_on_healthy_hosts(
 _OLDER = {"stop_if_rbac_is_not_enabled_when_dashboard_is_enabled"}
 
 
-def test_assertions_that_our_checks_refer_to_exist_in_kubespray(
+def test_every_kubespray_assertion_that_a_preflight_check_refers_to_exists(
     kubespray: Path, version: str
 ) -> None:
     if f"v{version}" != TESTED_VERSION:

@@ -56,7 +56,7 @@ ONE_BY_ONE = "1F2F3F4F5F"
     ],
     ids=["without", "switched off", "with", "serial", "once", "throttle", "free", "1 fork", "3 forks"],
 )  # fmt: skip
-def test_workers_of_a_task_are_forked_as_a_group(
+def test_workers_are_forked_together_after_the_variables_of_all_their_hosts_are_ready(
     settings: dict[str, str], of_play: str, of_task: str, did: str, tmp_path: Path
 ) -> None:
     site = f"[{{hosts: all, gather_facts: false, {of_play} tasks: [{{{of_task} debug: {{}}}}]}}]"
@@ -69,7 +69,9 @@ def test_workers_of_a_task_are_forked_as_a_group(
     ("loop", "did"),
     [("", "12345FFFFF"), ("loop: [a],", ONE_BY_ONE), ("with_items: [a],", ONE_BY_ONE)],
 )
-def test_include_in_a_loop_is_forked_host_by_host(loop: str, did: str, tmp_path: Path) -> None:
+def test_workers_for_a_looped_include_tasks_are_forked_one_host_at_a_time(
+    loop: str, did: str, tmp_path: Path
+) -> None:
     (tmp_path / "a.yml").write_text("- debug: {}")
     site = f"[{{hosts: all, gather_facts: false, tasks: [{{{loop} include_tasks: a.yml}}]}}]"
     assert f"did {did}12345FFFFF\n" in play(tmp_path, site, HOSTS, ENABLED, WITNESS)
@@ -146,12 +148,14 @@ class CallbackModule(CallbackBase):
 """
 
 
-def test_worker_sees_the_variables_from_when_it_was_queued(tmp_path: Path) -> None:
+def test_worker_with_a_deferred_fork_uses_the_hostvars_from_when_its_task_was_queued(
+    tmp_path: Path,
+) -> None:
     output = play(tmp_path, EXCHANGE, HOSTS, {**ENABLED, "ANSIBLE_FORKS": "1"}, SIGNAL)
     assert re.findall(r'"msg": "(.*)"', output) == ["node1=node2", "node2=node1"]
 
 
-def test_the_debugger_can_redo_a_task(tmp_path: Path) -> None:
+def test_redo_in_the_ansible_debugger_works_with_the_callback_enabled(tmp_path: Path) -> None:
     (tmp_path / "hosts").write_text(HOSTS)
     task = "{assert: {that: fixed is defined or inventory_hostname != 'node5'}}"
     site = f"[{{hosts: all, gather_facts: false, debugger: on_failed, tasks: [{task}]}}]"
@@ -163,7 +167,9 @@ def test_the_debugger_can_redo_a_task(tmp_path: Path) -> None:
     assert (ran.code, ran.output.count("All assertions passed")) == (0, 5), ran.output
 
 
-def test_template_error_on_one_host_fails_the_run_before_its_group_starts(tmp_path: Path) -> None:
+def test_template_error_on_one_host_fails_the_run_before_the_task_starts_on_any_host(
+    tmp_path: Path,
+) -> None:
     (tmp_path / "hosts").write_text(HOSTS)
     module = "{{ 1 / (inventory_hostname != 'node3') and 'command' }}"
     task = f'{{action: {{module: "{module}", cmd: touch begun}}}}'

@@ -116,7 +116,7 @@ def test_ansible_reads_the_generated_inventory_and_config(made: tuple[Path, Ran]
         assert setting in dump.output, (setting, dump.output)
 
 
-def test_poll_interval_is_longer_with_many_forks(
+def test_generated_ansible_cfg_has_a_longer_poll_interval_with_many_forks(
     made: tuple[Path, Ran], repository: Path, tmp_path: Path
 ) -> None:
     assert "\ninternal_poll_interval = 0.005\n" in (made[0] / "ansible.cfg").read_text()
@@ -132,7 +132,9 @@ def test_poll_interval_is_longer_with_many_forks(
     assert "\ninternal_poll_interval = 0.02\n" in text
 
 
-def test_ansible_knows_every_generated_setting(made: tuple[Path, Ran]) -> None:
+def test_every_key_in_the_generated_ansible_cfg_is_a_valid_ansible_setting(
+    made: tuple[Path, Ran],
+) -> None:
     listed = run("ansible-config", "list", "--type", "all", env=PLAIN).output
     text = (made[0] / "ansible.cfg").read_text()
     for key in re.findall(r"^(\w+) = ", text, re.M):
@@ -140,7 +142,9 @@ def test_ansible_knows_every_generated_setting(made: tuple[Path, Ran]) -> None:
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_site_yml_includes_our_checks_and_kubespray(made: tuple[Path, Ran]) -> None:
+def test_generated_site_yml_includes_the_precheck_and_kubesprays_tasks(
+    made: tuple[Path, Ran],
+) -> None:
     ran = run("ansible-playbook", "site.yml", "-b", "--list-tasks", cwd=made[0], env=PLAIN)
     assert ran.code == 0, ran.output
     assert "Check that Kubespray can run and the waivers are valid" in ran.output
@@ -149,7 +153,7 @@ def test_site_yml_includes_our_checks_and_kubespray(made: tuple[Path, Ran]) -> N
     )
 
 
-def test_a_second_run_changes_nothing(made: tuple[Path, Ran]) -> None:
+def test_second_run_of_init_changes_no_file(made: tuple[Path, Ran]) -> None:
     before = contents(made[0])
     ran = init(made[0], "--diff", kubespray_version="v2.31.0")
     assert "Files: all unchanged." in ran.output
@@ -225,7 +229,7 @@ def checkout(repository: Path, version: str, where: Path) -> str:
     return str(path)
 
 
-def test_new_kubespray_version_updates_only_unmodified_files(
+def test_init_with_a_newer_kubespray_updates_only_files_that_the_user_did_not_edit(
     repository: Path, tmp_path: Path
 ) -> None:
     prod = tmp_path / "prod"
@@ -338,7 +342,9 @@ def test_unknown_kubespray_version_is_reported(repository: Path, tmp_path: Path)
     assert list(tmp_path.iterdir()) == []
 
 
-def test_invalid_inventory_file_is_reported(repository: Path, tmp_path: Path) -> None:
+def test_init_fails_and_writes_nothing_if_the_existing_inventory_file_is_invalid(
+    repository: Path, tmp_path: Path
+) -> None:
     (tmp_path / "cluster.k8n.yml").write_text("plugin: k8n.cluster.ip_list\nnodes: 10.91.1.999\n")
     ran = init(tmp_path, kubespray_version="v2.31.0", k8n_kubespray_source=str(repository))
     assert ran.code == 2

@@ -45,7 +45,7 @@ if os.environ.get("K8N_GATES") == "all":
 
 
 @pytest.mark.parametrize(("nodes", "layout", "workers"), LAYOUTS)
-def test_kubespray_accepts_the_inventory(
+def test_kubesprays_assertions_pass_on_inventories_generated_by_ip_list(
     nodes: int, layout: str, workers: int, kubespray: Path, many_addresses: Path, tmp_path: Path
 ) -> None:
     (tmp_path / "nodes.k8n.yml").write_text(

@@ -66,7 +66,7 @@ def test_ansible_utils_is_the_only_preloaded_collection(tmp_path):
     assert messages(tmp_path, task * 2) == ["own own own", "inherited own own"]
 
 
-def test_preloaded_plugins_see_what_a_task_installs(tmp_path):
+def test_filters_and_libraries_installed_by_a_task_are_available_to_later_tasks(tmp_path):
     collection(tmp_path, "ansible/utils")
     write(tmp_path / "later.py")
     for name in ("lib", "filter_plugins"):

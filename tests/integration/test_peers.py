@@ -134,7 +134,7 @@ def messages(found: dict[str, Any], host: str) -> list[str]:
     return [problem["message"] for problem in found["hosts"][host]["problems"]]
 
 
-def test_healthy_hosts_pass_all_checks(work: Path) -> None:
+def test_clock_port_and_mtu_checks_pass_between_healthy_hosts(work: Path) -> None:
     found = measure(work)
 
     well = {"problems": [], "passed": CHECKS, "unknown": [], "skipped": []}
@@ -179,7 +179,9 @@ def faults(work: Path) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("faults")
-def test_each_fault_is_reported_on_the_right_host(work: Path) -> None:
+def test_blocked_port_low_mtu_and_failed_agent_are_each_reported_on_the_affected_host(
+    work: Path,
+) -> None:
     started = time.monotonic()
 
     found = measure(work, timeout=30, w3={"python": {"path": "/usr/local/bin/garbage"}})
@@ -223,7 +225,9 @@ def workers_of(process: int) -> list[int]:
 
 
 @pytest.mark.parametrize("also_the_worker", [False, True])
-def test_killed_run_leaves_no_agent_running(work: Path, also_the_worker: bool) -> None:
+def test_killing_ansible_playbook_leaves_no_network_test_agent_on_the_hosts(
+    work: Path, also_the_worker: bool
+) -> None:
     """The run is killed while it waits for a paused host and the agents on the other hosts are listening."""
     write(work, timeout=300)
     subprocess.run(["podman", "pause", "k8n-peers-w2"], check=True, stdout=subprocess.DEVNULL)
@@ -270,7 +274,9 @@ def logins(host: str) -> int:
     )
 
 
-def test_limit_contacts_only_its_hosts_and_lists_the_others(work: Path, tmp_path: Path) -> None:
+def test_preflight_with_limit_contacts_only_those_hosts_and_lists_the_others_as_unchecked(
+    work: Path, tmp_path: Path
+) -> None:
     before = {host: logins(host) for host in HOSTS}
 
     ran, report = preflight(work, tmp_path, "--limit", "w1")

@@ -99,7 +99,7 @@ def some() -> Any:
     return SAMPLE["model"].build(probes, {"node-1": ["hostname"]})
 
 
-def test_the_filters_narrow_findings_and_grid(opened: Open) -> None:
+def test_host_severity_text_and_check_filters_hide_non_matching_rows(opened: Open) -> None:
     page = opened(some())
     count = page.get_by_role("status")
     every = ["block sudo_slow", "prepare hostname_mismatch", "warn name_server_slow"]
@@ -130,7 +130,7 @@ def test_clicking_a_host_in_the_topology_filters_by_that_host(opened: Open) -> N
     assert page.evaluate("document.activeElement.id") == "by-host"
 
 
-def test_attention_filter_hides_checks_that_passed_everywhere(opened: Open) -> None:
+def test_need_attention_checkbox_hides_checks_that_passed_on_every_host(opened: Open) -> None:
     page = opened(some())
     page.get_by_label("only checks that need attention").check()
     assert page.locator("#grid thead span").all_inner_texts() == [
@@ -172,7 +172,7 @@ def test_page_has_light_and_dark_themes(opened: Open) -> None:
     assert page.evaluate(paper) == light
 
 
-def test_everything_but_the_grid_is_shown_without_javascript(opened: Open) -> None:
+def test_findings_and_fixes_are_shown_without_javascript(opened: Open) -> None:
     page = opened(some(), java_script_enabled=False)
     assert len(shown(page)) == 3
     assert not page.locator("#filters").is_visible()
@@ -180,7 +180,7 @@ def test_everything_but_the_grid_is_shown_without_javascript(opened: Open) -> No
     assert page.locator(".fixes li").count() == 2
 
 
-def test_zones_list_their_hosts_with_the_control_plane_first(opened: Open) -> None:
+def test_each_zone_lists_its_hosts_with_control_plane_hosts_first(opened: Open) -> None:
     page = opened(SAMPLE["cluster"]())
     zones = [
         (zone.locator("h3").inner_text(), zone.locator("button").all_inner_texts())
@@ -210,7 +210,9 @@ def test_quorum_section_shows_the_effect_of_losing_each_zone(opened: Open) -> No
     assert section.locator(".good").all_inner_texts() == ["keeps quorum"]
 
 
-def test_heatmaps_show_each_pair_with_warmer_colors_for_worse_values(opened: Open) -> None:
+def test_network_heatmaps_show_each_host_pair_with_warmer_colors_for_worse_values(
+    opened: Open,
+) -> None:
     page = opened(SAMPLE["cluster"]())
     assert page.locator("#between > p").inner_text() == (
         "11 of 12 tested ports are open across all 6 pairs of hosts. The clocks are at most 2.0 ms apart."

@@ -120,7 +120,9 @@ def stable(text: str, folder: Path) -> str:
     return re.sub(r"\b\d+:\d\d\b", "0:00", text)
 
 
-def test_output_and_log_of_a_failing_run_in_a_pipe(folder: Path) -> None:
+def test_failing_run_prints_a_short_summary_to_a_pipe_and_full_details_to_the_log(
+    folder: Path,
+) -> None:
     (folder / "site.yml").write_text(FAILS)
     (folder / "more.yml").write_text(MORE)
     # One fork keeps the hosts in order.
@@ -265,7 +267,9 @@ EVERYTHING = """\
 """
 
 
-def test_live_status_line_and_time_estimate_on_a_terminal(folder: Path) -> None:
+def test_terminal_shows_a_live_status_line_and_from_the_second_run_a_time_estimate(
+    folder: Path,
+) -> None:
     role = folder / "roles" / "web"
     for part in ("tasks", "handlers"):
         (role / part).mkdir(parents=True)
@@ -350,7 +354,7 @@ def test_prompts_and_ctrl_c_work_on_a_terminal(folder: Path) -> None:
     )
 
 
-def test_a_ci_job_gets_no_live_line(folder: Path) -> None:
+def test_live_status_line_is_not_shown_if_the_ci_environment_variable_is_set(folder: Path) -> None:
     (folder / "site.yml").write_text(GOES_ON.replace("test -e", "echo"))
     ran = at_terminal(["ansible-playbook", "site.yml"], folder, env={"CI": "true"}, columns=200)
     # A busy machine reaches the status line that is printed every 30 s.
@@ -372,7 +376,9 @@ def test_syntax_check_and_list_tasks_print_no_progress_and_write_no_log(folder: 
     assert not (folder / "logs").exists()
 
 
-def test_verbose_check_mode_with_a_custom_log_directory(folder: Path) -> None:
+def test_verbose_check_mode_run_prints_every_task_and_logs_to_the_configured_directory(
+    folder: Path,
+) -> None:
     (folder / "site.yml").write_text(GOES_ON.replace("test -e", "echo"))
     ran = run(
         "ansible-playbook", "site.yml", "-v", "-l", "node1", "--check",
@@ -399,7 +405,9 @@ def test_unwritable_log_directory_only_causes_a_warning(folder: Path) -> None:
     assert ran.code == 0
 
 
-def test_progress_output_of_kubesprays_own_playbook(folder: Path, kubespray: Path) -> None:
+def test_kubespray_run_with_unreachable_hosts_prints_the_failed_task_and_a_retry_command(
+    folder: Path, kubespray: Path
+) -> None:
     (folder / "hosts").write_text(
         "node[1:3] ansible_host=127.0.0.1 ansible_port=1\n[kube_control_plane]\nnode1\n[etcd]\nnode[1:3]\n"
         "[kube_node]\nnode[1:3]\n[k8s_cluster:children]\nkube_control_plane\nkube_node\n"

@@ -19,7 +19,9 @@ BLOCK = "# Ansible entries BEGIN\n{}nameserver 10.94.2.1\n# Ansible entries END\
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_only_kubesprays_entry_is_removed_and_only_without_a_kubelet(boot, tmp_path):
+def test_nodelocaldns_address_is_removed_from_resolv_conf_only_if_the_kubelet_is_gone(
+    boot, tmp_path
+):
     state = boot(LAB)
     (tmp_path / "hosts").write_text("[kube_control_plane]\nn1 ansible_host=10.94.2.2\n[etcd]\nn1\n")
     (tmp_path / "tasks").symlink_to(ROOT / "playbooks/tasks")

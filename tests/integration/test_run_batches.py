@@ -76,7 +76,7 @@ def findings(path: Path) -> list[Any]:
     return [(each["check"], each["hosts"]) for each in json.loads(path.read_text())["findings"]]
 
 
-def test_merged_report_equals_that_of_a_single_run_despite_a_lost_runner(
+def test_batched_preflight_gives_the_same_report_as_a_single_run_even_if_a_runner_dies(
     boot: Callable[[str], Path], tmp_path: Path
 ) -> None:
     state = boot(LAB)

@@ -110,7 +110,7 @@ def test_invalid_k8n_kubespray_checkout_is_rejected(
     assert not (machine / "k8n" / ".cache" / "kubespray.git").exists()
 
 
-def test_kubespray_is_installed_from_the_repository_in_home(
+def test_setup_installs_kubespray_from_a_git_repository_in_the_home_directory(
     machine: Path, checkout: Callable[[str, str], Path]
 ) -> None:
     mine = checkout("home/.ansible/kubespray/git", VERSION)
@@ -118,7 +118,7 @@ def test_kubespray_is_installed_from_the_repository_in_home(
     assert found(machine) == ("home/.ansible/kubespray/git", mine)
 
 
-def test_kubespray_is_fetched_from_github(
+def test_setup_fetches_kubespray_from_github_if_there_is_no_local_copy(
     machine: Path, checkout: Callable[[str, str], Path]
 ) -> None:
     ran = setup(machine, web=str(checkout("web", VERSION)))
@@ -129,7 +129,7 @@ def test_kubespray_is_fetched_from_github(
     assert setup(machine) == Ran(0, "")
 
 
-def test_failed_fetch_prints_a_hint_that_works(
+def test_failed_kubespray_fetch_prints_a_working_hint_to_use_a_local_checkout(
     machine: Path, checkout: Callable[[str, str], Path]
 ) -> None:
     ran = setup(machine)
@@ -182,7 +182,7 @@ def nox_output(folder: Path) -> str:
     return ran.output
 
 
-def test_summary_lists_skipped_tests_with_their_reasons(tmp_path: Path) -> None:
+def test_nox_summary_lists_skipped_tests_with_their_reasons(tmp_path: Path) -> None:
     (tmp_path / "test_it.py").write_text(
         "import pytest\n"
         "@pytest.mark.parametrize('number', range(3))\n"
@@ -208,5 +208,5 @@ def test_summary_lists_skipped_tests_with_their_reasons(tmp_path: Path) -> None:
     )
 
 
-def test_session_without_a_junit_report_prints_no_summary(tmp_path: Path) -> None:
+def test_nox_prints_no_summary_of_skipped_tests_without_a_junit_report(tmp_path: Path) -> None:
     assert "NOT RUN" not in nox_output(tmp_path)

@@ -114,7 +114,9 @@ def started(*argv: str, ready: list[str]) -> Iterator[None]:
 
 
 @pytest.mark.slow
-def test_facts_are_shared_through_redis(prod: Path, whole: str, tmp_path: Path) -> None:
+def test_batched_audit_with_a_redis_fact_cache_gives_the_same_result_as_a_single_run(
+    prod: Path, whole: str, tmp_path: Path
+) -> None:
     port = str(free_port())
     client = ["redis-cli", "-p", port, "--no-auth-warning", "-a", SECRET]
     server = ["--bind", "127.0.0.1", "--port", port, "--requirepass", SECRET, "--save", ""]
@@ -132,12 +134,14 @@ def test_facts_are_shared_through_redis(prod: Path, whole: str, tmp_path: Path) 
 
 
 @pytest.mark.slow
-def test_facts_are_shared_through_a_directory(prod: Path, whole: str, tmp_path: Path) -> None:
+def test_batched_audit_with_a_jsonfile_fact_cache_gives_the_same_result_as_a_single_run(
+    prod: Path, whole: str, tmp_path: Path
+) -> None:
     assert decided(in_batches(prod, worker(prod), "jsonfile", str(tmp_path / "share"))) == whole
 
 
 @pytest.mark.slow
-def test_kubespray_batch_sees_the_facts_of_other_batches(prod: Path) -> None:
+def test_kubespray_batch_can_use_the_facts_gathered_by_other_batches(prod: Path) -> None:
     # Add k8s_cluster, as ip_list does: Kubespray looks in this group for hosts outside the limit.
     group = "[k8s_cluster:children]\nkube_control_plane\nkube_node\n"
     (prod / "right").write_text(INVENTORY.replace(" ip=10.97.3.99", "") + group)
@@ -156,7 +160,7 @@ def test_kubespray_batch_sees_the_facts_of_other_batches(prod: Path) -> None:
 
 
 @pytest.mark.slow
-def test_stale_facts_are_rejected_if_a_worker_lacks_the_shared_cache(
+def test_merging_batches_fails_if_a_runner_did_not_write_to_the_shared_fact_cache(
     prod: Path, tmp_path: Path
 ) -> None:
     share = tmp_path / "share"
@@ -183,7 +187,9 @@ def test_stale_facts_are_rejected_if_a_worker_lacks_the_shared_cache(
     not (shutil.which("receptor") and shutil.which("receptorctl")),
     reason="receptor and receptorctl are not in the PATH: github.com/ansible/receptor",
 )
-def test_batches_run_over_receptor(prod: Path, whole: str, tmp_path: Path) -> None:
+def test_batched_audit_over_receptor_gives_the_same_result_as_a_single_run(
+    prod: Path, whole: str, tmp_path: Path
+) -> None:
     port, control = free_port(), ["receptorctl", "--socket", f"{tmp_path}/sock"]
     program, *words = worker(prod)
     here = started(

@@ -24,7 +24,7 @@ hosts:
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_up_prompts_only_on_the_first_run_and_stops_at_preflight(
+def test_up_prompts_for_settings_only_on_the_first_run_and_stops_if_preflight_fails(
     boot: Callable[[str], Path], repository: Path, tmp_path: Path
 ) -> None:
     state = boot(LAB)

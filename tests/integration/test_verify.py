@@ -240,7 +240,7 @@ def said(cluster: Path, status: str) -> dict[str, dict[str, str]]:
     return found
 
 
-def test_member_that_never_started_is_reported_although_kubespray_accepts_it(
+def test_etcd_member_that_never_started_is_reported_although_kubesprays_health_check_passes(
     members: Members, cluster: Path
 ) -> None:
     tls = (
@@ -302,7 +302,7 @@ def test_healthy_cluster_has_no_findings(whole: Members, cluster: Path) -> None:
 
 
 @pytest.mark.usefixtures("whole")
-def test_kubeconfig_is_fetched_on_request(cluster: Path) -> None:
+def test_kubeconfig_is_saved_locally_if_k8n_fetch_kubeconfig_is_true(cluster: Path) -> None:
     ran = verify(cluster, "-e", "k8n_fetch_kubeconfig=true", "-vvv", "--diff")
 
     assert ran.code == 0, ran.output[-3000:]
@@ -383,7 +383,9 @@ def test_verify_fails_if_all_hosts_became_unreachable_in_earlier_plays(cluster: 
 
 
 @pytest.mark.usefixtures("whole")
-def test_unreachable_host_is_reported_and_checked_through_the_others(cluster: Path) -> None:
+def test_unreachable_host_is_reported_and_its_etcd_and_node_health_come_from_other_hosts(
+    cluster: Path,
+) -> None:
     ran = verify(
         cluster, "-e", '{"ansible_port": "{{ 9 if inventory_hostname == \'ver3\' else 22 }}"}'
     )
@@ -425,7 +427,7 @@ def test_host_that_hangs_after_login_does_not_block_the_others(
     assert "etcd_member_missing" in said(cluster, "passed")["ver1"]
 
 
-def test_preflight_neither_disturbs_nor_reports_a_running_etcd(
+def test_preflight_does_not_restart_a_running_etcd_or_report_its_ports_and_data_as_problems(
     whole: Members, cluster: Path, kubespray: Path
 ) -> None:
     """etcd's ports do not count as taken, nor its data as leftovers, and the port test uses its real listeners."""
@@ -475,7 +477,7 @@ def test_deploy_rejects_localhost_in_the_inventory_before_contacting_hosts(clust
     ) in ran.output
 
 
-def test_only_the_snapshot_follows_verify_in_deploy() -> None:
+def test_deploy_playbook_ends_with_verify_then_a_snapshot_then_unlock() -> None:
     parts = yaml.safe_load((ROOT / "playbooks" / "deploy.yml").read_text())
     assert [each.get("ansible.builtin.import_playbook", each["name"]) for each in parts[-3:]] == [
         "k8n.cluster.verify",

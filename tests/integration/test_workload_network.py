@@ -58,7 +58,7 @@ def failures(source, patience):
     return {key for key, each in zip(keys, results) if each["failed"]}
 
 
-def test_both_families_pass_and_the_listener_exits_with_its_pod(pods):
+def test_ipv4_and_ipv6_probes_pass_and_the_listener_exits_with_its_pod(pods):
     source, target = pods
 
     assert failures(source, 120) == set()

@@ -130,7 +130,7 @@ def assert_fenced(root):
 ATTEMPT = ["begin", "end", "needed {{6*7}} ip-cp 5e"]
 
 
-def test_disconnected_runner_is_fenced_before_its_batch_is_retried(root):
+def test_disconnected_runner_is_locked_out_of_the_hosts_before_its_batch_is_retried(root):
     lost = cut_off(root, "while [ -e nodes/w1/block ] && kill -0 $!; do sleep 0.2; done")
     code = start(root, lost, worker(root, "r2")).wait(SECONDS)
     output = (root / "output").read_text()
@@ -144,7 +144,7 @@ def test_disconnected_runner_is_fenced_before_its_batch_is_retried(root):
     assert "5e5e" not in output
 
 
-def test_batches_are_fenced_if_apply_is_killed(root):
+def test_running_batches_cannot_start_further_commands_on_hosts_after_apply_is_killed(root):
     process = start(root, cut_off(root, "wait"))
     until(lambda: process.poll() is not None or not (root / "nodes/w1/block").exists())
     assert process.poll() is None, (root / "output").read_text()
@@ -158,7 +158,7 @@ def test_batches_are_fenced_if_apply_is_killed(root):
     not (shutil.which("receptor") and shutil.which("receptorctl")),
     reason="Receptor is not installed. On Debian 13: apt install receptor python3-receptorctl",
 )
-def test_a_batch_runs_over_receptor(root):
+def test_apply_runs_a_kubespray_batch_over_receptor(root):
     (root / "nodes/w1/block").unlink()
     command, parameters = worker(root, "r1").split(" ", 1)
     config = [
