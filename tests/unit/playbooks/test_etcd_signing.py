@@ -54,7 +54,7 @@ def provide(folder, probed, addresses=ADDRESSES):
     assert "...ignoring" not in done.stdout
 
 
-def test_kubespray_script_signs_certificates_for_a_member_and_a_worker(tmp_path):
+def test_kubesprays_script_can_sign_etcd_certificates_with_the_files_that_the_play_writes(tmp_path):
     provide(tmp_path, {"item": "a", "key_files": ["ca-key.pem"]})
     subprocess.run(
         [tmp_path / SCRIPT, "-f", tmp_path / CONFIG, "-d", tmp_path / "ssl"],
@@ -66,7 +66,7 @@ def test_kubespray_script_signs_certificates_for_a_member_and_a_worker(tmp_path)
         assert subprocess.run(verify, cwd=tmp_path / "ssl", check=False).returncode == 0
 
 
-def test_existing_openssl_config_is_kept(tmp_path):
+def test_existing_openssl_config_is_not_overwritten(tmp_path):
     (tmp_path / CONFIG).write_text("edited")
     provide(tmp_path, {"item": "a", "key_files": ["ca-key.pem"]})
     assert (tmp_path / CONFIG).read_text() == "edited"
@@ -84,7 +84,7 @@ def test_existing_openssl_config_is_kept(tmp_path):
     ],
     ids=["no CA", "unreachable", "another host", "no cached facts", "not an address"],
 )
-def test_signing_files_are_not_written_without_the_ca_or_valid_addresses(
+def test_openssl_config_and_signing_script_are_not_written_without_a_ca_or_valid_addresses(
     tmp_path, probed, addresses
 ):
     provide(tmp_path, probed, addresses)

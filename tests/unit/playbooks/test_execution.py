@@ -172,7 +172,7 @@ def site(tmp_path):
         process.wait()
 
 
-def test_imported_apply_runs_its_steps_with_the_import_variables_under_the_lock(site):
+def test_imported_apply_runs_under_the_cluster_lock_with_the_vars_of_import_playbook(site):
     site.plan(LOGS)
     assert "smoke test" in site.run("wrapper.yml", "--tags", "cluster", code=2)
     assert site.log() == ["on", "step west {{ 6*7 }} 1", "off True 1"]
@@ -188,7 +188,7 @@ def assert_one_log_and_summary(site, output, summary):
     assert done == sorted(done)
 
 
-def test_a_failed_step_stops_the_playbook_and_releases_the_lock(site):
+def test_failed_apply_step_stops_the_playbook_and_releases_the_cluster_lock(site):
     site.plan(NAMED, {"fail": {"msg": "disk full"}}, steps=2)
     output = site.run("wrapper.yml", code=2, ANSIBLE_STDOUT_CALLBACK="k8n.cluster.progress")
     assert_one_log_and_summary(site, output, "STOPPED")
@@ -205,7 +205,7 @@ def test_a_failed_step_stops_the_playbook_and_releases_the_lock(site):
     ("send", "name"),
     [(os.killpg, "SIGINT"), (os.kill, "SIGTERM"), (os.kill, "SIGKILL"), (os.killpg, "SIGKILL")],
 )
-def test_a_signal_stops_the_current_step_and_no_later_step_starts(site, send, name):
+def test_signal_to_apply_stops_the_current_step_and_no_later_step_starts(site, send, name):
     site.plan(WAITS, LOGS, steps=2)
     process = site.start("k8n.cluster.apply")
     until(lambda: site.log(".pid") or process.poll() is not None)
@@ -232,7 +232,9 @@ def last_screen(site):
     ("kind", "callback"),
     [("terminal", "k8n.cluster.progress"), ("terminal", "default"), ("pipe", "default")],
 )
-def test_a_lost_terminal_stops_neither_the_steps_nor_the_importing_playbook(site, kind, callback):
+def test_apply_and_the_playbook_that_imports_it_continue_after_the_terminal_is_closed(
+    site, kind, callback
+):
     site.plan(WAITS, LOGS, steps=2)
     ours, theirs = os.openpty() if kind == "terminal" else os.pipe()
     process = site.start(
@@ -269,7 +271,7 @@ def read_until(descriptor, condition):
     until(holds)
 
 
-def test_a_hangup_before_the_approval_ends_the_run(site):
+def test_sighup_at_the_approval_prompt_ends_apply_without_running_a_step(site):
     site.plan(LOGS)
     (site.playbooks / "plan.yml").write_text(f"{PLAN}    - pause: {{prompt: Approve}}")
     ours, theirs = os.openpty()
@@ -283,7 +285,7 @@ def test_a_hangup_before_the_approval_ends_the_run(site):
     assert site.log() == []
 
 
-def test_the_printed_resume_command_waits_for_orphaned_commands_on_the_hosts(site):
+def test_resumed_apply_waits_for_a_kubeadm_that_the_killed_run_left_on_a_host(site):
     site.plan(WAITS, LOGS)
     process = site.start("k8n.cluster.apply", "-e", "note=again")
     until(lambda: site.log(".pid"))
@@ -318,7 +320,7 @@ def processes_in(directory):
     return found
 
 
-def test_only_one_of_two_concurrent_runs_gets_the_lock(site):
+def test_only_one_of_two_concurrent_applies_gets_the_cluster_lock(site):
     site.plan(WAITS)
     copy = shutil.copytree(site.directory, site.root / "copy")
     both = [site.start("k8n.cluster.apply", cwd=each) for each in (site.directory, copy)]
@@ -339,7 +341,7 @@ def test_only_one_of_two_concurrent_runs_gets_the_lock(site):
 
 
 @pytest.mark.parametrize(("host", "code"), [("a", 2), ("dead", 4)])
-def test_unlocking_keeps_the_exit_status_of_a_failed_host(site, host, code):
+def test_playbook_still_exits_non_zero_for_a_failed_host_after_releasing_the_lock(site, host, code):
     # The task deletes the fact cache, as reset does.
     tasks = [{"raw": f"rm -rf {site.directory}/.k8n/facts; test {{{{ inventory_hostname }}}} = b"}]
     playbook = RENEW.replace("hosts: b", f"hosts: [b, {host}]").replace("TASKS", json.dumps(tasks))
@@ -348,14 +350,14 @@ def test_unlocking_keeps_the_exit_status_of_a_failed_host(site, host, code):
     assert not site.locks()
 
 
-def test_no_step_runs_if_no_host_can_be_locked(site):
+def test_apply_runs_no_step_if_the_cluster_lock_cannot_be_created_on_any_host(site):
     site.plan(LOGS)
     shutil.rmtree(site.root / "locks")
     assert "Cannot lock the cluster" in site.run("k8n.cluster.apply", code=2)
     assert site.log() == []
 
 
-def test_passwords_are_asked_once_and_a_step_can_prompt(site):
+def test_apply_asks_for_passwords_only_once_and_its_steps_can_still_prompt(site):
     # A stub of sudo that logs the password.
     sudo = site.script(
         "sudo",
@@ -410,7 +412,7 @@ def test_passwords_are_asked_once_and_a_step_can_prompt(site):
     os.close(terminal)
 
 
-def test_ansible_runner_gets_live_output_and_one_recap(site):
+def test_apply_under_ansible_runner_streams_step_output_and_emits_one_recap_event(site):
     runner = pytest.importorskip("ansible_runner")
     site.plan(WAITS)
     events = []
@@ -432,7 +434,7 @@ def test_ansible_runner_gets_live_output_and_one_recap(site):
     assert events.count("playbook_on_stats") == 1
 
 
-def test_the_deprecated_lookup_runs_the_steps_once(site):
+def test_deprecated_cluster_steps_lookup_still_runs_each_plan_step_once(site):
     site.plan(LOGS)
     hosts = f"{{{{ lookup('k8n.cluster.cluster_steps', '{site.directory}/.k8n/plan.json') }}}}"
     (site.directory / "old.yml").write_text(json.dumps([{"hosts": hosts, "gather_facts": False}]))
@@ -440,7 +442,7 @@ def test_the_deprecated_lookup_runs_the_steps_once(site):
     assert site.log() == ["step  1"]
 
 
-def test_an_operation_has_one_log_and_one_summary(site):
+def test_apply_with_several_steps_writes_one_log_and_prints_one_summary(site):
     site.plan(NAMED, steps=2)
     output = site.run("k8n.cluster.apply", code=0, ANSIBLE_STDOUT_CALLBACK="k8n.cluster.progress")
     assert_one_log_and_summary(site, output, "DONE")

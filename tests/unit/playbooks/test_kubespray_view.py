@@ -106,10 +106,10 @@ def test_dynamic_group_mapping_matches_kubespray():
     assert task["vars"]["group_mappings"] == {key: [*each] for key, each in groups.DYNAMIC.items()}
 
 
-def test_group_vars_apply_outside_the_limit(tmp_path):
+def test_k8s_cluster_group_vars_also_apply_to_hosts_outside_the_limit(tmp_path):
     name = next(name for name, pair in PAIRS.items() if pair == {"all", "k8s_cluster"})
     assert ours(tmp_path, "sample")["a"][name] == "k8s_cluster"
 
 
-def test_host_that_kubespray_ignores_is_not_added_to_groups():
+def test_host_only_in_the_old_kube_node_group_with_a_hyphen_is_not_added_to_other_groups():
     assert not groups.missing({"all": ["a"], "kube-node": ["a"]})

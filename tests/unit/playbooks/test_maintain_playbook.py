@@ -56,7 +56,7 @@ def mock_collection(root):
     )
 
 
-def test_imported_maintain_with_limit_stops_on_failure_and_resumes(tmp_path):
+def test_maintain_stops_if_a_host_does_not_return_from_reboot_and_resumes_on_the_next_run(tmp_path):
     mock_collection(tmp_path)
     log = tmp_path / "log"
     variables = {

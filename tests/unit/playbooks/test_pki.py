@@ -42,12 +42,16 @@ def keep(folder: Path, *heads: str) -> str:
     return done.stdout
 
 
-def test_keys_come_from_the_first_healthy_host(tmp_path: Path) -> None:
+def test_snapshot_copies_the_pki_keys_from_the_first_healthy_control_plane_host(
+    tmp_path: Path,
+) -> None:
     keep(tmp_path, "dead", "ill", "well")
     (key,) = (tmp_path / "kept").iterdir()
     assert key.read_text() == "the key"
 
 
-def test_snapshot_continues_without_keys_if_no_host_is_healthy(tmp_path: Path) -> None:
+def test_snapshot_continues_without_pki_keys_if_no_control_plane_host_is_healthy(
+    tmp_path: Path,
+) -> None:
     keep(tmp_path, "ill", "dead")
     assert not (tmp_path / "kept").exists()

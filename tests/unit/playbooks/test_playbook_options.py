@@ -53,7 +53,7 @@ def test_invalid_option_fails_before_any_host_is_contacted(tmp_path, playbook, o
     assert not (tmp_path / "contacted").exists()
 
 
-def test_options_of_other_playbooks_do_not_hide_an_outage(tmp_path):
+def test_verify_still_reports_unreachable_hosts_if_given_options_of_other_playbooks(tmp_path):
     (tmp_path / "shared.yml").write_text("{k8n_etcd: 3, k8n_maintain_tasks: elsewhere.yml}")
     output = run(tmp_path, "verify", "-b", "-e", "@shared.yml", "-e", "k8n_repair=true").stdout
     assert (tmp_path / "contacted").exists()
@@ -64,11 +64,11 @@ def test_options_of_other_playbooks_do_not_hide_an_outage(tmp_path):
     assert all(part in screen for part in ("FAILED after", "CAUSE\n", "TO GO ON")), screen
 
 
-def test_suggested_command_adds_the_missing_become_option(tmp_path):
+def test_retry_command_includes_dash_b_if_plan_was_run_without_become(tmp_path):
     assert run(tmp_path, "plan", "-u", "admin").stdout.endswith("k8n.cluster.plan -u admin -b\n")
 
 
-def test_the_help_lists_only_the_options_of_the_playbook(tmp_path):
+def test_ansible_doc_for_a_playbook_lists_only_that_playbooks_options(tmp_path):
     output = isolated_ansible.ansible(
         tmp_path, "doc", *playbook_options.HELP.split()[1:], "maintain"
     ).stdout
@@ -91,7 +91,7 @@ def test_private_key_in_an_invalid_option_is_not_printed():
     assert "SECRET" not in error
 
 
-def test_an_encrypted_option_of_another_playbook_needs_no_password(tmp_path):
+def test_vault_encrypted_option_that_the_playbook_does_not_read_needs_no_vault_password(tmp_path):
     encrypted = VaultLib().encrypt("/key", VaultSecret(b"secret")).decode()
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars/all.yml").write_text(f"k8n_user: !vault {json.dumps(encrypted)}")

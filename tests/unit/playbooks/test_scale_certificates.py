@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 KEY = "5e" * 32
 
 
-def test_each_new_worker_gets_the_key_and_it_is_not_printed(tmp_path):
+def test_each_new_worker_gets_the_kubeadm_certificate_key_without_it_being_printed(tmp_path):
     plays = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/kubespray.yml").read_text())
     (play,) = (each for each in plays if each.get("tags") == ["kubeadm"])
     play["tasks"].append({"assert": {"that": "kubeadm_certificate_key == '5e' * 32"}})

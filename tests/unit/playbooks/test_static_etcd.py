@@ -49,7 +49,9 @@ def run(root, playbook, *options, code=0, **variables):
     return done.stdout
 
 
-def test_an_encrypted_snapshot_restores_three_members_and_one_rejoins(tmp_path):
+def test_three_etcd_members_are_restored_from_an_encrypted_snapshot_and_a_lost_one_rejoins(
+    tmp_path,
+):
     subprocess.run(["age-keygen", "-o", tmp_path / "key"], check=True)
     public = subprocess.check_output(["age-keygen", "-y", tmp_path / "key"], text=True)
     with static_etcd.cluster(tmp_path, Path(BINARIES), 3) as hosts:
@@ -105,7 +107,7 @@ def test_snapshot_taken_without_quorum_restores_data_and_clears_nospace_alarm(tm
         assert second.etcdctl("get", "/registry/a", "--print-value-only") == "kept\n"
 
 
-def test_a_restore_needs_the_encryption_key_of_the_snapshot(tmp_path):
+def test_restore_is_refused_unless_the_snapshots_secrets_encryption_key_is_installed(tmp_path):
     with static_etcd.cluster(tmp_path, Path(BINARIES), 1) as (host,):
         keys, server = (
             host.root / "ssl/secrets_encryption.yaml",

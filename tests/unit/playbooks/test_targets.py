@@ -42,7 +42,7 @@ def run(tmp_path):
 @pytest.mark.parametrize(
     "name", ["reset", "apply", "restore", "maintain", "renew", "kubespray", "deploy"]
 )
-def test_k8n_hosts_is_refused_if_it_would_be_ignored(run, name):
+def test_playbooks_that_change_the_whole_cluster_refuse_a_partial_k8n_hosts(run, name):
     output, calls = run(name, "k8n_hosts=node-192-0-2-12")
     assert "k8n_hosts leaves out node-192-0-2-11," in output
     assert not calls
@@ -55,14 +55,16 @@ def test_k8n_nodes_that_differs_from_the_inventory_is_refused(run, value):
     assert not calls
 
 
-def test_an_unreadable_list_is_refused_with_its_error(run):
+def test_reset_is_refused_if_k8n_nodes_names_an_unreadable_file(run):
     output, calls = run("reset", "k8n_nodes=./missing.txt")
     assert "cannot read ./missing.txt" in output
     assert not calls
 
 
 @pytest.mark.parametrize("name", ["snapshot", "verify", "plan", "audit"])
-def test_a_playbook_that_changes_no_host_only_warns(run, name):
+def test_read_only_playbooks_only_warn_if_k8n_hosts_or_k8n_nodes_differ_from_the_inventory(
+    run, name
+):
     output, calls = run(name, "k8n_hosts=node-192-0-2-12 k8n_nodes=./missing.txt k8n_etcd=5")
     assert "[WARNING]: k8n_hosts leaves out node-192-0-2-11," in output
     assert "Remove the option" not in output
@@ -70,7 +72,7 @@ def test_a_playbook_that_changes_no_host_only_warns(run, name):
     assert calls or name in ("plan", "audit")
 
 
-def test_the_printed_command_switches_to_the_named_cluster(run):
+def test_k8n_dir_of_another_cluster_is_refused_with_a_working_command_to_switch_to_it(run):
     output, calls = run("renew", "k8n_dir=staging")
     assert not calls
     switch = output.partition("switch clusters first: ")[2].partition('"')[0]
@@ -80,7 +82,7 @@ def test_the_printed_command_switches_to_the_named_cluster(run):
 
 
 @pytest.mark.parametrize("before", [":", "cd prod"])
-def test_values_that_name_the_active_cluster_are_accepted(run, before):
+def test_k8n_dir_k8n_nodes_and_k8n_hosts_are_accepted_if_they_match_the_active_cluster(run, before):
     _output, calls = run(
         "renew", "k8n_dir=prod k8n_nodes=192.0.2.11,192.0.2.12 k8n_hosts=all", before
     )

@@ -135,7 +135,9 @@ def wrong(entry: Mapping[str, Any]) -> Iterator[str]:
 
 
 @pytest.mark.parametrize("playbook", plugin_files.playbook_names())
-def test_no_host_fact_influences_a_decision(playbook: str) -> None:
+def test_no_playbook_reads_a_control_variable_that_a_host_fact_could_override(
+    playbook: str,
+) -> None:
     """To fix a failure, put the default in the play's vars, or use an action plugin, which ignores such facts."""
     plays = yaml.safe_load((PLAYBOOKS / f"{playbook}.yml").read_text())
     assert [found for play in plays for found in wrong(play)] == []
@@ -157,7 +159,7 @@ def test_no_host_can_set_the_facts_of_another_host(playbook: str) -> None:
     assert [found for play in plays for found in fact_leaks(play)] == []
 
 
-def test_fact_read_through_a_play_variable_is_detected() -> None:
+def test_playbook_scanner_detects_a_host_fact_that_is_read_through_a_play_variable() -> None:
     tasks = [
         {"name": "own", "debug": {"msg": "{{ bin_dir }} {{ _there }}"}},
         {"name": "all", "debug": {"msg": "{{ bin_dir }}"}, "run_once": True},

@@ -84,7 +84,7 @@ def test_playbooks_that_change_the_cluster_require_the_lock_and_release_it(name:
     assert imports(name)[-1] == "k8n.cluster.unlock"
 
 
-def test_kubespray_runs_after_the_audit_and_uses_its_result() -> None:
+def test_kubespray_playbook_runs_the_audit_first_and_takes_ignore_assert_errors_from_it() -> None:
     first, *_between, last, _reset, _dns = imports("kubespray")
     assert first == "k8n.cluster.audit"
     assert "lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster'))" in last
@@ -95,7 +95,7 @@ def test_kubespray_runs_after_the_audit_and_uses_its_result() -> None:
     assert imports("audit")[0] == "k8n.cluster.check_kubespray"
 
 
-def test_only_the_preflight_before_prepare_is_lenient() -> None:
+def test_only_the_preflight_before_prepare_tolerates_problems_that_prepare_will_fix() -> None:
     """A play variable tells the report which problems prepare will fix."""
     both = ("preflight", "preflight_before_prepare")
     lenient = [name for name in both if any(entry.get("vars") for entry in entries(name))]
@@ -109,7 +109,7 @@ def test_only_the_preflight_before_prepare_is_lenient() -> None:
 
 
 @pytest.mark.parametrize("name", ["preflight", "preflight_before_prepare", "prepare", "renew"])
-def test_inventory_check_fails_the_run_if_hosts_would_be_skipped(name: str) -> None:
+def test_playbook_starts_with_an_inventory_check_whose_failure_stops_all_hosts(name: str) -> None:
     inventory = entries(name)[1]
     assert (inventory["hosts"], inventory["any_errors_fatal"]) == ("all:localhost", True)
     check = inventory["tasks"][0]
@@ -127,7 +127,9 @@ def test_inventory_check_fails_the_run_if_hosts_would_be_skipped(name: str) -> N
         ("tasks/judge", "__k8n_verified.blocking | int > 0"),
     ],
 )
-def test_blocking_finding_fails_the_run(where: str, counted: str) -> None:
+def test_preflight_and_verify_end_with_a_fail_task_if_there_are_blocking_problems(
+    where: str, counted: str
+) -> None:
     stops = [task for task in tasks(where) if "ansible.builtin.fail" in task]
     last = stops[-1]
     # Only the tasks that record and report a successful run follow the fail task.
@@ -189,7 +191,7 @@ def test_probe_results_are_passed_to_the_checks_and_the_report() -> None:
         ("merge", "__k8n_parts.probes", {}),
     ],
 )
-def test_each_report_import_sets_its_input_variables(
+def test_every_import_of_the_report_tasks_sets_their_input_variables_explicitly(
     playbook: str, probes: str, fixed: object
 ) -> None:
     """Otherwise a host fact could set them."""
@@ -227,7 +229,7 @@ def test_merge_evaluates_batch_results_with_the_same_tasks_as_a_single_run(
     assert {f"__k8n_parts.{name}" for name in merged} <= {str(value) for value in read.values()}
 
 
-def test_audit_batch_skips_the_decision_play() -> None:
+def test_audit_run_as_a_batch_skips_the_play_that_applies_the_waivers() -> None:
     assert entries("audit")[-1]["hosts"] == (
         "{{ 'all:!all' if k8n_batch | default(false) | bool else 'all' }}"
     )
@@ -241,7 +243,7 @@ def arguments(name: str, module: str) -> dict[str, Any]:
     return dict(found)
 
 
-def test_adopt_runs_verify_without_trusting_the_recorded_state() -> None:
+def test_adopt_runs_verify_without_comparing_against_the_existing_state_files() -> None:
     (adopt,) = entries("adopt")
     assert adopt["ansible.builtin.import_playbook"] == "k8n.cluster.verify"
     assert adopt["vars"] == {"k8n_adopt": True}
@@ -263,7 +265,7 @@ def test_adopt_runs_verify_without_trusting_the_recorded_state() -> None:
         assert "recorded" not in arguments(name, "deployed_check")
 
 
-def test_apply_runs_its_steps_only_if_the_plan_allows_it() -> None:
+def test_apply_runs_its_steps_only_if_the_plan_task_approved_them() -> None:
     _check, _lock, plan, _required, steps, _unlock = entries("apply")
     assert plan["ansible.builtin.import_playbook"] == "k8n.cluster.plan"
     assert plan["vars"] == {"k8n_apply": True}
@@ -283,7 +285,7 @@ def test_renew_handles_control_plane_hosts_serially_and_stops_on_failure() -> No
         assert play["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/renew.yml"
 
 
-def test_etcd_servers_updates_api_servers_serially_and_stops_on_failure() -> None:
+def test_etcd_endpoints_are_updated_one_api_server_at_a_time_and_stop_on_failure() -> None:
     _reach, heads = entries("etcd_servers")
     assert (heads["hosts"], heads["serial"], heads["any_errors_fatal"]) == (
         "kube_control_plane", 1, True
@@ -299,7 +301,7 @@ def test_etcd_servers_updates_api_servers_serially_and_stops_on_failure() -> Non
         (None, [["localhost"], []]),
     ],
 )
-def test_etcd_member_is_removed_through_another_member(
+def test_etcd_member_removal_runs_on_a_remaining_member(
     tmp_path: Path, leave: dict[str, str] | None, hosts: list[list[str]]
 ) -> None:
     _reach, *plays = entries("etcd_leave")
@@ -334,7 +336,7 @@ def test_reset_does_nothing_until_confirmed_with_the_cluster_name() -> None:
 
 
 @pytest.mark.parametrize(("upgrade", "nodes"), [(False, "left"), (True, "a and left")])
-def test_drain_forecast_covers_leaving_nodes_and_all_nodes_before_an_upgrade(
+def test_plan_simulates_drains_for_removed_nodes_and_for_all_nodes_before_an_upgrade(
     tmp_path: Path, upgrade: bool, nodes: str
 ) -> None:
     """Users who remove a host from its groups often leave it in the group `all`."""
@@ -403,7 +405,7 @@ def test_snapshot_is_fetched_without_become_and_is_not_logged() -> None:
     assert fetch["ansible.builtin.fetch"]["dest"].startswith("{{ __k8n_store.staging }}/")
 
 
-def test_a_snapshot_leaves_nothing_on_the_host() -> None:
+def test_snapshot_playbook_always_deletes_its_temporary_directory_on_the_host() -> None:
     (block,) = (task for task in entries("snapshot")[-1]["tasks"] if "block" in task)
     (last,) = block["always"]
     assert last["ansible.builtin.file"] == {"path": "{{ _k8n_folder }}", "state": "absent"}

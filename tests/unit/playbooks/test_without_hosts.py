@@ -70,7 +70,7 @@ def folder(tmp_path: Path) -> Path:
     return write(tmp_path, {"hosts": INVENTORY})
 
 
-def test_syntax_of_all_playbooks(folder: Path) -> None:
+def test_all_playbooks_pass_the_ansible_syntax_check(folder: Path) -> None:
     playbooks = [
         str(path)
         for path in PLAYBOOKS.rglob("*.yml")
@@ -81,7 +81,7 @@ def test_syntax_of_all_playbooks(folder: Path) -> None:
     assert done.stdout.count("playbook: ") == len(playbooks) > 40
 
 
-def test_every_playbook_that_needs_no_host_is_run_here() -> None:
+def test_every_localhost_only_playbook_is_run_by_a_test_in_this_file() -> None:
     local = {
         path.stem
         for path in PLAYBOOKS.glob("*.yml")
@@ -93,13 +93,15 @@ def test_every_playbook_that_needs_no_host_is_run_here() -> None:
     assert local - set(tested) == set()
 
 
-def test_controller_plans_an_installation_in_check_mode(folder: Path) -> None:
+def test_controller_playbook_succeeds_in_check_mode_without_creating_the_directory(
+    folder: Path,
+) -> None:
     checkout = write(folder / "kubespray", KUBESPRAY)
     run(folder, "controller", "--check", k8n_dir="prod", kubespray_version=str(checkout))
     assert not (folder / "prod").exists()
 
 
-def test_init_creates_a_cluster_directory_that_up_accepts(folder: Path) -> None:
+def test_init_creates_a_cluster_directory_that_the_up_playbook_can_use(folder: Path) -> None:
     write(folder / "prod/.k8n/controller/current/kubespray", KUBESPRAY)
     write(folder, {"keys": f"192.0.2.10 {HOST_KEY}\n"})
     run(folder, "init", k8n_dir="prod", k8n_nodes="192.0.2.10", k8n_known_hosts="keys")
@@ -110,7 +112,7 @@ def test_init_creates_a_cluster_directory_that_up_accepts(folder: Path) -> None:
     assert "Without check mode, the next command would be: ansible-playbook" in output
 
 
-def test_unpack_restores_the_cluster_directory(folder: Path) -> None:
+def test_unpack_recreates_the_cluster_directory_from_a_snapshot_archive(folder: Path) -> None:
     files = {"cluster.k8n.yml": "plugin: k8n.cluster.ip_list\n", "group_vars/all/own.yml": "a: 1\n"}
     attached, _missing = cluster_files.collect(write(folder / "old", files), [])
     staging, kept, taken = folder / "staging", folder / "kept", "2026-01-01T00-00-00Z"
@@ -144,19 +146,19 @@ def test_upgrade_path_is_empty_on_the_newest_release(folder: Path) -> None:
     assert "UPGRADE PATH: none. This cluster was deployed with Kubespray v2.31.0." in output
 
 
-def test_bundle_needs_an_active_kubespray(folder: Path) -> None:
+def test_bundle_playbook_fails_if_kubespray_is_not_installed(folder: Path) -> None:
     output = run(folder, "bundle", "-i", "hosts", code=2, k8n_bundle="bundle")
     assert "No Kubespray is active" in output
 
 
-def test_bundle_serve_needs_a_bundle(folder: Path) -> None:
+def test_bundle_serve_fails_with_advice_if_the_bundle_directory_is_missing(folder: Path) -> None:
     output = run(
         folder, "bundle_serve", "-i", "hosts", code=2, k8n_bundle="missing", ansible_become=False
     )
     assert "To create a bundle while you have internet access" in output
 
 
-def test_batches_are_planned_and_merge_reports_those_that_did_not_run(folder: Path) -> None:
+def test_run_batches_reports_a_missing_batch_result_if_its_only_runner_fails(folder: Path) -> None:
     write(folder, {".k8n/init.json": "{}", "ansible.cfg": "[defaults]\n"})
     output = run(folder, "batches", "-i", "hosts", k8n_batch_size=1, k8n_batches_dir="batches")
     assert "BATCHES: 2 for 2 hosts, at most 1 in each." in output

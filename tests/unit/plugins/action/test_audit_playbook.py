@@ -156,7 +156,9 @@ def test_host_facts_cannot_change_the_inventory_directory(hostile: Site) -> None
         "ours: [{check: even_etcd, reason: 'a third, soon', until: 2999-12-31}]\nk8n_waivers: '{{ ours + [] }}'\n",
     ],
 )
-def test_waiver_keeps_an_unquoted_date_and_a_comma_in_its_reason(site: Site, written: str) -> None:
+def test_waiver_accepts_an_unquoted_expiry_date_and_a_comma_in_its_reason(
+    site: Site, written: str
+) -> None:
     site.write("group_vars/all.yml", written)
     code, said = site.play("k8n.cluster.audit")
     assert "accepted by k8n_waivers until 2999-12-31: a third, soon" in said
@@ -217,7 +219,7 @@ def witness(path):
     ("switch", "seen"),
     [("K8N_COMPILED_TEMPLATES", "False True\n"), ("K8N_CLEANED_FACTS", "True False\n")],
 )
-def test_disabled_speed_up_is_also_disabled_in_the_audit(
+def test_performance_callback_disabled_by_environment_is_also_off_in_the_audit_subprocess(
     site: Site, switch: str, seen: str
 ) -> None:
     kubespray = "collections/ansible_collections/kubernetes_sigs/kubespray"
@@ -233,7 +235,9 @@ def test_disabled_speed_up_is_also_disabled_in_the_audit(
     assert (site.folder / "seen").read_text() == seen
 
 
-def test_a_playbook_named_in_the_inventory_is_refused(site: Site) -> None:
+def test_k8n_playbook_is_refused_in_group_vars_and_accepted_as_an_extra_variable(
+    site: Site,
+) -> None:
     said_then = (
         "- k8n_playbook works only as an extra variable (-e k8n_playbook=...), since Ansible chooses the playbook "
         "before it reads the inventory. Remove it from the inventory, group_vars and the vars of import_playbook."
@@ -267,7 +271,7 @@ def test_inventory_without_a_control_plane_fails_the_audit(site: Site) -> None:
     ) in said
 
 
-def test_limit_that_matches_no_cluster_host_is_explained(site: Site) -> None:
+def test_audit_fails_with_advice_if_limit_matches_no_cluster_host(site: Site) -> None:
     site.write("hosts.yml", yaml.safe_dump({"all": {**HOSTS, "hosts": {"other": None}}}))
     code, said = site.play("k8n.cluster.audit", "--limit", "other")
     assert code == 2
@@ -295,7 +299,9 @@ def low_memory(site: Site) -> Site:
     return site
 
 
-def test_level_warn_in_k8n_checks_acts_as_a_waiver(low_memory: Site) -> None:
+def test_check_set_to_warn_in_k8n_checks_waives_the_matching_kubespray_assertion(
+    low_memory: Site,
+) -> None:
     low_memory.write("group_vars/kube_node.yml", "k8n_checks: {memory_low: warn}\n")
     low_memory.write("group_vars/kube_control_plane.yml", "k8n_checks: {even_etcd: warn}\n")
     code, said = low_memory.play("k8n.cluster.audit")
@@ -305,7 +311,7 @@ def test_level_warn_in_k8n_checks_acts_as_a_waiver(low_memory: Site) -> None:
     assert code == 0, said
 
 
-def test_deprecated_check_name_works_and_preflight_finding_is_not_repeated(
+def test_waiver_by_a_deprecated_check_name_works_and_refers_to_the_preflight_finding(
     low_memory: Site,
 ) -> None:
     told = '{"__k8n_preflight": {"problems": [{"host": "c", "id": "memory_low"}]}}'
@@ -337,7 +343,7 @@ FACTS = """
 """
 
 
-def test_merged_batch_audit_equals_a_single_run(site: Site) -> None:
+def test_audit_run_in_batches_gives_the_same_result_as_a_single_run(site: Site) -> None:
     """Cover commands that run on the hosts, facts that only the batches gather, and a host without facts."""
     sizes = "collections/ansible_collections/kubernetes_sigs/kubespray/roles/sizes/tasks/main.yml"
     site.write(sizes, SIZES + FACTS)

@@ -47,7 +47,9 @@ def runner(folder: Path) -> str:
     )  # fmt: skip
 
 
-def test_report_equals_a_single_run_even_if_a_runner_is_lost(folder: Path) -> None:
+def test_batched_preflight_report_equals_a_single_run_even_if_a_runner_is_unreachable(
+    folder: Path,
+) -> None:
     play(folder, "batches", k8n_batch_size=1, k8n_batches_dir="batches")
     lost = "sh -c 'echo r1: Connection refused >&2; exit 255'"
     variables = {"k8n_report_dir": "merged", "k8n_batch_runners": [lost, runner(folder)]}
@@ -95,7 +97,7 @@ def test_connection_options_are_passed_to_the_runners(folder: Path) -> None:
     assert [each for each in wanted if f"ANSIBLE_{each}" not in got] == []
 
 
-def test_all_input_errors_are_reported_together(folder: Path) -> None:
+def test_run_batches_reports_all_input_errors_together(folder: Path) -> None:
     (folder / ".k8n/init.json").unlink()
     code, output = play(folder, "run_batches", k8n_batch_runners=["r1 'x"])
     assert code == 2

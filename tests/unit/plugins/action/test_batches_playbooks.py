@@ -180,7 +180,7 @@ def test_merged_verify_report_equals_that_of_a_single_run(folder: Path) -> None:
     assert left == ["cp"]
 
 
-def test_merge_rejects_a_limit(folder: Path) -> None:
+def test_merge_playbook_refuses_the_limit_option(folder: Path) -> None:
     play(folder, "batches", k8n_batches_dir="batches")
     done = isolated_ansible.ansible(
         folder, "playbook", "-i", "hosts.yml", "k8n.cluster.merge", "--limit", "n1"
@@ -220,14 +220,16 @@ def test_batches_directory_is_not_parsed_as_inventory(
     ("action", "docs"),
     [(batches, batches_docs), (batch_answers, answers_docs), (batch_reports, reports_docs)],
 )
-def test_the_documented_options_are_those_of_the_action(action: Any, docs: Any) -> None:
+def test_documented_options_match_the_argument_spec_of_the_action_plugin(
+    action: Any, docs: Any
+) -> None:
     options = yaml.safe_load(docs.DOCUMENTATION)["options"]
     for each in options.values():
         del each["description"]
     assert options == action.ActionModule.spec
 
 
-def test_without_a_size_a_large_inventory_gets_larger_batches(folder: Path) -> None:
+def test_default_batch_size_grows_for_a_large_inventory(folder: Path) -> None:
     many = copy.deepcopy(HOSTS)
     many["all"]["children"]["kube_node"]["hosts"] = {f"n{number}": {} for number in range(599)}
     (folder / "hosts.yml").write_text(yaml.safe_dump(many))

@@ -33,7 +33,7 @@ def probe(make, answer, method="su"):
     return action.run(None, {"inventory_hostname": "n1", "ansible_become_method": method})
 
 
-def test_su_needs_no_sudo(make):
+def test_missing_sudo_is_not_a_problem_if_the_become_method_is_su(make):
     result = probe(make, "\r\n0\r\n")
     assert result["sudo"]["status"] == "root"
     assert "become_failed" in result["passed"]
@@ -49,7 +49,7 @@ def test_su_needs_no_sudo(make):
         ("no.such.plugin", "0", "no such become plugin is installed"),
     ],
 )
-def test_a_failure_names_the_method_and_not_sudo(make, method, answer, reason):
+def test_become_failure_names_the_configured_method_instead_of_sudo(make, method, answer, reason):
     problems = probe(make, answer, method)["problems"]
     (problem,) = (each for each in problems if each["severity"] == "block")
     assert (problem["id"], problem["severity"]) == ("become_failed", "block")

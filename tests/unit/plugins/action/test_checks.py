@@ -211,7 +211,9 @@ def test_check_modules_are_pipelined_even_if_pipelining_is_off(make, monkeypatch
     assert action._is_pipelining_enabled("new", True) is False
 
 
-def test_pipelining_is_not_forced_with_become_no_support_or_kept_files(make, monkeypatch):
+def test_pipelining_is_not_forced_with_become_keep_remote_files_or_no_connection_support(
+    make, monkeypatch
+):
     switch_pipelining(monkeypatch, on=False)
     with_become, unable, kept = make(sudo_check), make(sudo_check), make(sudo_check)
     for action in (unable, kept):
@@ -257,7 +259,7 @@ def test_become_password_is_none_if_not_set(make):
 
 
 @pytest.mark.parametrize(("args", "expected"), [({}, "n1"), ({"expected": "other"}, "other")])
-def test_hostname_check_fails_on_a_mismatch(make, args, expected):
+def test_hostname_check_fails_if_the_hostname_differs_from_the_expected_name(make, args, expected):
     action = make(hostname_check, args, module={"measured": NAMES_WRONG})
 
     result = action.run(None, {"inventory_hostname": "n1"})
@@ -282,7 +284,7 @@ def test_module_failure_is_returned_unchanged(make, plugin):
 
 
 @pytest.mark.parametrize("plugin", [sudo_check, hostname_check])
-def test_connection_failure_is_raised_and_become_is_restored(make, plugin):
+def test_connection_failure_is_raised_and_the_tasks_become_plugin_is_restored(make, plugin):
     action = make(plugin, module=AnsibleConnectionFailure("gone"))
 
     with pytest.raises(AnsibleConnectionFailure):
@@ -312,14 +314,14 @@ def test_invalid_options_fail_before_the_module_runs(make, plugin, args, msg):
     assert action.executed == []
 
 
-def test_ssh_latency_returns_the_measurement(make):
+def test_ssh_latency_returns_the_connect_time_and_no_problems_for_a_fast_host(make):
     result = make(ssh_latency).run(None, {"inventory_hostname": "n1"})
 
     assert result["connect_seconds"] == 0.1
     assert (result["changed"], result["problems"], result["fix"]) == (False, [], "")
 
 
-def test_ssh_latency_reports_probe_failed_without_a_shell(make, monkeypatch):
+def test_ssh_latency_reports_probe_failed_if_the_ssh_user_has_no_working_shell(make, monkeypatch):
     monkeypatch.setattr(_check_action, "measure", raising(ShellError("no shell")))
 
     result = make(ssh_latency, {"fail": False}).run(None, {"inventory_hostname": "n1"})
@@ -444,7 +446,7 @@ def no_findings(_found, _host):
     return iter(())
 
 
-def test_node_probe_passes_the_delegated_host_data_to_the_evaluators(make, monkeypatch):
+def test_delegated_node_probe_uses_the_name_groups_and_variables_of_the_delegate(make, monkeypatch):
     seen = []
 
     def judged(found, host):
@@ -489,7 +491,9 @@ def test_node_probe_passes_the_delegated_host_data_to_the_evaluators(make, monke
         ),
     ],
 )
-def test_thresholds_apply_to_the_ssh_and_sudo_checks(make, args, timeout, slow_seconds, problems):
+def test_custom_thresholds_change_the_limits_of_the_ssh_and_sudo_checks(
+    make, args, timeout, slow_seconds, problems
+):
     action = make(node_probe, {"fail": False, **args}, {**FOUND})
 
     result = action.run(None, {"inventory_hostname": "n1"})
@@ -516,7 +520,7 @@ def test_address_that_depends_on_ungathered_facts_is_not_an_error(make, monkeypa
     assert result["problems"] == []
 
 
-def test_invalid_check_levels_fail_before_the_host_is_contacted(make):
+def test_unknown_check_id_or_severity_fails_before_the_host_is_contacted(make):
     action = make(node_probe, {"checks": {"sudo_slo": "off", "sudo_slow": "of"}})
 
     assert action.run(None, {"inventory_hostname": "n1"}) == {
@@ -582,7 +586,7 @@ def test_node_probe_suggests_installing_a_missing_sshpass(make, monkeypatch):
     )
 
 
-def test_node_probe_reports_probe_failed_without_a_shell(make, monkeypatch):
+def test_node_probe_reports_probe_failed_if_the_ssh_user_has_no_working_shell(make, monkeypatch):
     monkeypatch.setattr(_check_action, "measure", raising(ShellError("no shell")))
 
     assert [found["id"] for found in probe(make, module=None)["problems"]] == ["probe_failed"]
@@ -621,7 +625,9 @@ def test_node_probe_reports_missing_python(make):
         (AnsibleError("failed to transfer file to /x"), "probe_failed"),
     ],
 )
-def test_node_probe_keeps_the_latency_if_the_host_fails_afterwards(make, error, problem_id):
+def test_node_probe_still_returns_the_ssh_latency_if_the_module_fails_afterwards(
+    make, error, problem_id
+):
     result = probe(make, error)
 
     assert [found["id"] for found in result["problems"]] == [problem_id]
@@ -705,7 +711,7 @@ def test_node_probe_runs_over_the_ssh_channel_that_measures_latency(make, monkey
         ),
     ],
 )
-def test_node_probe_falls_back_to_the_module_if_the_channel_is_unusable(
+def test_node_probe_runs_as_a_normal_module_if_the_direct_ssh_channel_is_unusable(
     make, monkeypatch, pipe, keeps
 ):
     monkeypatch.setattr("ansible.constants.DEFAULT_KEEP_REMOTE_FILES", keeps)
@@ -729,7 +735,9 @@ def test_node_probe_falls_back_to_the_module_if_the_channel_is_unusable(
         ({"ansible_facts": {"discovered_interpreter_python": "/usr/bin/py"}}, "/usr/bin/py"),
     ],
 )
-def test_known_interpreter_skips_discovery(make, monkeypatch, variables, words):
+def test_python_discovery_is_skipped_if_the_interpreter_is_configured_or_cached(
+    make, monkeypatch, variables, words
+):
     found = {**FOUND, "python": PYTHON, "answer": ANSWER}
 
     result, seen, _executed = piped(
@@ -740,7 +748,7 @@ def test_known_interpreter_skips_discovery(make, monkeypatch, variables, words):
     assert "ansible_facts" not in result
 
 
-def test_settings_can_be_given_as_a_variable_name(make, monkeypatch):
+def test_node_probe_settings_option_accepts_the_name_of_a_variable(make, monkeypatch):
     seen = []
 
     def judged(_found, host):
@@ -833,7 +841,7 @@ def test_node_probe_ignores_findings_and_facts_injected_by_the_host(make, monkey
         {"sudo": {**SUDO_HEALTHY, "login": "root"}, "hostname": NAMES_HEALTHY},
     ],
 )
-def test_malformed_measurements_are_rejected(make, measured):
+def test_malformed_sudo_and_hostname_data_from_a_host_is_rejected(make, measured):
     [problem] = probe(make, {**FOUND, "measured": measured, "answer": ANSWER})["problems"]
 
     assert (problem["id"], problem["message"]) == (

@@ -80,7 +80,9 @@ def run(folder: Path, playbook: str, *more: str) -> subprocess.CompletedProcess[
     )
 
 
-def test_a_refusal_names_the_host_that_differs(directory: Path) -> None:
+def test_plan_refusal_is_prefixed_with_the_host_that_has_the_blocking_problem(
+    directory: Path,
+) -> None:
     def found(message: str, severity: str = "block") -> dict[str, Any]:
         return {"problems": [{"id": "x", "severity": severity, "message": message, "fix": "Fix."}]}
 
@@ -93,7 +95,7 @@ def test_a_refusal_names_the_host_that_differs(directory: Path) -> None:
     ]
 
 
-def test_an_empty_plan_does_not_finish_the_first_deployment(directory):
+def test_empty_plan_clears_an_unfinished_apply_but_not_an_unfinished_first_deployment(directory):
     with operation.editing(directory) as record:
         record.attempts = {name: operation.Attempt() for name in (operation.UP, operation.APPLY)}
 
@@ -236,7 +238,7 @@ def test_newer_installed_kubespray_plans_an_upgrade(directory: Path) -> None:
     assert "REFUSED: etcd must be 3.6.99 or newer before the upgrade to 3.7.0" in refused.stdout
 
 
-def test_a_changed_setting_is_planned(directory: Path) -> None:
+def test_changed_kubelet_max_pods_is_planned_as_a_kubespray_run_with_tags(directory: Path) -> None:
     kubespray_tree.install(directory)
     hosts = json.loads(RECORDED.read_text(encoding="utf-8"))["whole"]
     kept = directory / ".k8n" / "settings.json"
@@ -267,7 +269,9 @@ def test_a_changed_setting_is_planned(directory: Path) -> None:
     assert ".k8n/settings.json cannot be read: " in broken.stdout
 
 
-def test_lost_control_plane_is_refused_with_recovery_advice(directory: Path) -> None:
+def test_plan_is_refused_with_recovery_advice_if_the_control_plane_host_is_down(
+    directory: Path,
+) -> None:
     said = json.loads((directory / "recorded.json").read_text())
     lost = said["recorded"]["roles"]["control_plane"]
     del said["recorded"]["whole"][lost]
@@ -301,7 +305,9 @@ def drifted(folder: Path) -> None:
     (folder / ".k8n/hosts.json").write_text(json.dumps({"version": 1, "hosts": hosts}))
 
 
-def test_drift_is_reported_and_not_recorded(directory: Path) -> None:
+def test_plan_reports_drift_without_updating_hosts_json_and_repairs_it_only_on_request(
+    directory: Path,
+) -> None:
     drifted(directory)
     before = (directory / ".k8n/hosts.json").read_text()
     planned = run(directory, "plan.yml")
@@ -322,7 +328,9 @@ def outcome(folder: Path) -> str:
     return json.loads((folder / ".k8n/plan-result.json").read_text())["outcome"]
 
 
-def test_no_step_switches_encryption_off_unless_confirmed(directory: Path) -> None:
+def test_plan_that_would_turn_off_secrets_encryption_is_refused_unless_confirmed(
+    directory: Path,
+) -> None:
     kubespray_tree.install(directory)
     drifted(directory)
     flags = {**{name: [] for name in FLAGS}, "encryption-provider-config": ["/a"]}
@@ -339,7 +347,7 @@ def test_no_step_switches_encryption_off_unless_confirmed(directory: Path) -> No
     assert "CONFIRMED: kube_encrypt_secret_data: " in confirmed.stdout
 
 
-def test_plan_lists_the_settings_that_would_block_preflight(directory):
+def test_plan_warns_of_invalid_settings_that_would_stop_apply_at_preflight(directory):
     problems = [
         {"id": "setting_invalid", "severity": "block", "message": "Not a list.", "fix": "Fix."},
         {"id": "variable_unread", "severity": "warn", "message": "Unread.", "fix": "Fix."},

@@ -49,7 +49,9 @@ def directory(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_added_host_does_not_replace_a_recorded_etcd_member(directory: Path) -> None:
+def test_etcd_members_saved_in_deployed_json_stay_the_same_after_a_host_is_added(
+    directory: Path,
+) -> None:
     path = directory / ".k8n" / "deployed.json"
     assert ansible(directory, "playbook", "play.yml", "--check", "--diff").returncode == 0
     assert not path.exists()
@@ -65,7 +67,7 @@ def test_added_host_does_not_replace_a_recorded_etcd_member(directory: Path) -> 
     (directory / "cluster.k8n.yml").write_text(NODES.format(more=", 10.0.1.13"))
     assert etcd(directory) == MEMBERS
     path.unlink()
-    # Without the record, the inventory picks the three hosts that the control plane's zone now has.
+    # Without deployed.json, the inventory picks the three hosts that the control plane's zone now has.
     assert etcd(directory) == ["node-10-0-1-11", "node-10-0-1-12", "node-10-0-1-13"]
 
 
@@ -74,7 +76,7 @@ def test_added_host_does_not_replace_a_recorded_etcd_member(directory: Path) -> 
     ["[kube_node]\nc", "[kube_control_plane]\nb", "[etcd]\nb"],
     ids=["worker", "control plane", "etcd"],
 )
-def test_only_the_step_itself_records_the_hosts_of_an_unfinished_apply(directory, change):
+def test_during_an_unfinished_apply_only_its_own_step_updates_deployed_json(directory, change):
     inventory, path = directory / "cluster.k8n.yml", directory / ".k8n/deployed.json"
     inventory.write_text("[kube_control_plane]\na\n[etcd]\na\n[kube_node]\nb\n")
     ansible(directory, "playbook", "play.yml")
@@ -91,7 +93,9 @@ def test_only_the_step_itself_records_the_hosts_of_an_unfinished_apply(directory
 @pytest.mark.parametrize(
     ("state", "left"), [(operation.INTERRUPTED, [operation.UP]), (operation.FAILED, [])]
 )
-def test_a_healthy_cluster_does_not_finish_an_interrupted_up(directory, state, left):
+def test_deployed_json_is_written_after_a_failed_up_but_not_after_an_interrupted_one(
+    directory, state, left
+):
     with operation.editing(directory) as record:
         record.attempts = {
             operation.UP: operation.Attempt(state=state),
@@ -103,7 +107,7 @@ def test_a_healthy_cluster_does_not_finish_an_interrupted_up(directory, state, l
     assert (directory / ".k8n/deployed.json").exists() == (not left)
 
 
-def test_settings_are_recorded_after_a_full_kubespray_run(directory: Path) -> None:
+def test_settings_json_is_updated_only_after_a_kubespray_run_without_tags(directory: Path) -> None:
     kubespray_tree.install(directory)
     (directory / "group_vars").mkdir()
     settings = directory / "group_vars" / "all.yml"
@@ -145,7 +149,7 @@ def test_settings_are_recorded_after_a_full_kubespray_run(directory: Path) -> No
     assert ".k8n/settings.json cannot be read: Is a directory" in failed.stdout
 
 
-def test_nothing_is_recorded_if_init_has_not_run(directory: Path) -> None:
+def test_no_state_file_is_written_outside_a_directory_created_by_init(directory: Path) -> None:
     (directory / ".k8n" / "init.json").unlink()
 
     ran = ansible(directory, "playbook", "play.yml")
@@ -155,7 +159,7 @@ def test_nothing_is_recorded_if_init_has_not_run(directory: Path) -> None:
     assert "changed=0" in ran.stdout
 
 
-def test_adopt_records_an_existing_kubespray_inventory(directory: Path) -> None:
+def test_adopt_writes_deployed_json_for_an_existing_kubespray_inventory(directory: Path) -> None:
     (directory / ".k8n" / "init.json").unlink()
     (directory / "cluster.k8n.yml").write_text(
         "[kube_control_plane]\nb ansible_host=10.0.0.2\na ansible_host=10.0.0.1\n"
@@ -188,8 +192,10 @@ def test_adopt_records_an_existing_kubespray_inventory(directory: Path) -> None:
     }
 
 
-def test_kubeadm_etcd_is_recorded_without_an_etcd_group(directory: Path) -> None:
-    """Without the record, plan has no address for a leaving worker, and refuses to remove it."""
+def test_deployed_json_lists_control_plane_hosts_as_etcd_members_with_kubeadm_etcd(
+    directory: Path,
+) -> None:
+    """Without deployed.json, plan has no address for a leaving worker, and refuses to remove it."""
     (directory / "cluster.k8n.yml").write_text(
         "[kube_control_plane]\na ip=10.0.0.1\n[kube_node]\nb ip=10.0.0.2\n"
         "[all:vars]\netcd_deployment_type=kubeadm\n"
@@ -203,7 +209,9 @@ def test_kubeadm_etcd_is_recorded_without_an_etcd_group(directory: Path) -> None
     assert found["hosts"][1] == {"name": "b", "address": "10.0.0.2"}
 
 
-def test_template_in_a_host_fact_is_not_recorded_as_an_address(directory: Path) -> None:
+def test_jinja_template_in_a_host_fact_is_not_saved_as_an_address_in_deployed_json(
+    directory: Path,
+) -> None:
     """If a host leaves the inventory, its recorded address becomes its ansible_host, which Ansible templates."""
     (directory / "cluster.k8n.yml").write_text(
         "[kube_control_plane]\na ip=10.0.0.1\n[etcd]\na\n"

@@ -55,7 +55,7 @@ def test_reset_is_confirmed_only_by_the_cluster_name_on_the_command_line(
     assert (ran.returncode, said in " ".join(ran.stdout.split())) == (code, True), ran.stdout
 
 
-def test_reset_lists_hosts_that_differ_from_the_recorded_cluster(
+def test_reset_lists_hosts_added_to_or_removed_from_the_inventory_since_deployment(
     directory: Path,
 ) -> None:
     """Hosts that left the inventory keep running, and hosts that were added to it lose their data."""

@@ -106,7 +106,7 @@ def test_ansible_defaults_cause_no_problems(
     assert checked["changed"] is False
 
 
-def test_every_check_passes_or_has_a_reason(
+def test_every_control_node_check_is_listed_as_passed_or_with_a_reason_for_not_running(
     check: Callable[..., dict[str, Any]],
 ) -> None:
     checked = check(CONTROL_PATH)
@@ -222,7 +222,7 @@ def test_config_in_a_world_writable_directory_is_reported(
         assert skipped["config_key_unknown"] == "Ansible did not load an ansible.cfg."
 
 
-def test_unread_config_in_the_current_directory_is_reported(
+def test_ansible_cfg_in_the_current_directory_is_reported_if_ansible_uses_another_file(
     check: Callable[..., dict[str, Any]], tmp_path: Path
 ) -> None:
     other = tmp_path / "home" / "other.cfg"
@@ -260,7 +260,7 @@ def test_unread_config_in_the_current_directory_is_reported(
         ),
     ],
 )
-def test_settings_are_checked_from_arguments_environment_and_config(
+def test_bad_ansible_settings_are_detected_in_arguments_environment_and_ansible_cfg(
     check: Callable[..., dict[str, Any]],
     arguments: list[str],
     environment: dict[str, str],

@@ -46,7 +46,7 @@ SITE = """\
 """
 
 
-def test_deprecated_names_work_and_warn(tmp_path):
+def test_deprecated_options_and_return_values_still_work_and_print_a_warning(tmp_path):
     for name, text in KUBESPRAY.items():
         path = tmp_path / "kubespray" / name
         path.parent.mkdir(parents=True, exist_ok=True)

@@ -41,7 +41,7 @@ def expected(tmp_path):
 
 
 @pytest.mark.parametrize("name", ["tool", "tool.tar.gz", "crictl"])
-def test_changed_or_deleted_download_counts_as_missing(tmp_path, expected, name):
+def test_changed_or_deleted_download_is_reported_as_missing(tmp_path, expected, name):
     assert first_missing(expected) is None
     (tmp_path / name).write_text("#!/bin/sh\n")
     assert first_missing(expected)
@@ -49,7 +49,7 @@ def test_changed_or_deleted_download_counts_as_missing(tmp_path, expected, name)
     assert first_missing(expected)
 
 
-def test_file_in_a_world_writable_directory_counts_as_missing(tmp_path, expected):
+def test_download_in_a_world_writable_directory_is_reported_as_missing(tmp_path, expected):
     tmp_path.chmod(0o777)
     assert first_missing(expected) == expected["files"][0]["path"]
 
@@ -69,7 +69,7 @@ def test_unverifiable_downloads_raise_an_error(tmp_path, inventory, reason):
 
 
 @needs_kubespray
-def test_real_kubespray_lists_the_downloads_of_a_control_plane_host():
+def test_expected_downloads_of_a_control_plane_host_are_read_from_the_real_kubespray():
     groups = {name: ["node"] for name in ("etcd", "k8s_cluster", "kube_control_plane")}
     found = host_downloads.expected(host_values(ROOT, {}, groups=groups))
     paths = " ".join(each["path"] for each in found["files"])
@@ -80,7 +80,9 @@ def test_real_kubespray_lists_the_downloads_of_a_control_plane_host():
 
 
 @pytest.mark.parametrize(("second", "skipped"), [({}, True), ({"k8n_full_run": True}, False)])
-def test_the_playbook_skips_for_all_hosts_or_none(tmp_path, expected, second, skipped):
+def test_downloads_are_skipped_only_if_every_host_can_skip_them(
+    tmp_path, expected, second, skipped
+):
     kubespray_tree.install(tmp_path)
     (file,) = expected["files"]
     variables = {

@@ -80,11 +80,13 @@ def run(path, monkeypatch, **variables):
         ),
     ],
 )
-def test_the_command_is_printed(monkeypatch, path, where, line):
+def test_failing_task_prints_its_fix_command_and_the_host_to_run_it_on(
+    monkeypatch, path, where, line
+):
     message, output = run(path, monkeypatch)
     assert output == [message]
     assert [each[:2] for each in printed(message)] == [(line, where)]
 
 
-def test_fix_without_commands_fails_without_printing(monkeypatch):
+def test_failure_without_fix_commands_returns_its_message_and_prints_nothing_else(monkeypatch):
     assert run("roles/prepare/tasks/refuse.yml", monkeypatch, prepare_python=False) == ("No.", [])

@@ -37,7 +37,9 @@ def check_drift(folder: Path, pods: int, check: bool = False, **more: bool) -> d
     return found["n1"]
 
 
-def test_drift_is_reported_until_it_is_adopted(tmp_path: Path) -> None:
+def test_manual_change_on_a_host_is_reported_as_drift_until_adopt_accepts_it(
+    tmp_path: Path,
+) -> None:
     path = tmp_path / drift.FILE
     assert check_drift(tmp_path, 110)["skipped"] and not path.exists()
     path.parent.mkdir()
@@ -90,7 +92,7 @@ def test_drift_message_names_each_difference() -> None:
     )
 
 
-def test_static_pod_drift_needs_upgrade_cluster_setup() -> None:
+def test_fix_for_a_changed_static_pod_manifest_sets_upgrade_cluster_setup() -> None:
     place = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 
     assert problem_of({place: {"--v": "2"}}, {place: {"--v": "9"}})["commands"][0]["line"] == (
@@ -98,7 +100,7 @@ def test_static_pod_drift_needs_upgrade_cluster_setup() -> None:
     )
 
 
-def test_the_change_of_an_unfinished_apply_is_neither_reverted_nor_adopted(tmp_path):
+def test_drift_during_an_unfinished_apply_is_reported_without_a_command_to_revert_it(tmp_path):
     (tmp_path / ".k8n").mkdir()
     check_drift(tmp_path, 110, installed=True)
     operation.begin(tmp_path)

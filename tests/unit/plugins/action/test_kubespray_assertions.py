@@ -145,7 +145,9 @@ def test_run_once_assertion_is_reported_once_with_values_and_message(
     ]
 
 
-def test_assertion_is_evaluated_for_each_host(gates: dict[str, dict[str, Any]]) -> None:
+def test_assertion_is_evaluated_separately_with_the_variables_of_each_host(
+    gates: dict[str, dict[str, Any]],
+) -> None:
     gate = gates["stop_if_small"]
     assert (gate["passes"], gate["failures"]) == (
         1,
@@ -171,7 +173,9 @@ def test_command_assertion_uses_the_result_from_the_host(gates: dict[str, dict[s
     ]
 
 
-def test_assertion_that_cannot_be_evaluated_has_a_reason(gates: dict[str, dict[str, Any]]) -> None:
+def test_assertion_that_depends_on_a_host_changing_task_is_unknown_with_a_reason(
+    gates: dict[str, dict[str, Any]],
+) -> None:
     [unknown] = gates["stop_if_changed"]["unknown"]
     assert unknown["reason"] == (
         "it depends on the result of the Kubespray task 'Change something' at roles/validate/tasks/main.yml:26: "
@@ -179,7 +183,9 @@ def test_assertion_that_cannot_be_evaluated_has_a_reason(gates: dict[str, dict[s
     )
 
 
-def test_a_task_file_that_does_not_parse_is_named_with_its_line(tmp_path: Path) -> None:
+def test_kubespray_task_file_with_invalid_yaml_is_reported_with_path_and_line(
+    tmp_path: Path,
+) -> None:
     result, printed = audit(tmp_path, **{"roles/validate/tasks/main.yml": "- name: a\n  when: [\n"})
     assert result == {}
     assert "roles/validate/tasks/main.yml, line 3: Kubespray's task file is not YAML:" in printed

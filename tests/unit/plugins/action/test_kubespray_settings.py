@@ -143,7 +143,9 @@ def ran(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, Any], str]:
     return run(tmp_path_factory.mktemp("settings"), FILES, "-e", "flannel_vxlan_port=9999")
 
 
-def test_settings_follow_variable_precedence(ran: tuple[dict[str, Any], str]) -> None:
+def test_kubespray_settings_are_resolved_with_ansibles_variable_precedence(
+    ran: tuple[dict[str, Any], str],
+) -> None:
     found = ran[0]["settings"]
     assert set(found) - {"changed", "failed"} == {*collect.KEYS, *JUDGED}
     assert found["kubespray"]["version"] == "9.9.9"
@@ -155,7 +157,7 @@ def test_settings_follow_variable_precedence(ran: tuple[dict[str, Any], str]) ->
     assert {port["port"] for port in found["ports"] if port["protocol"] == "udp"} == {9999}
 
 
-def test_etcd_settings_come_from_a_member_and_others_from_the_control_plane(
+def test_etcd_settings_are_read_from_an_etcd_host_and_the_rest_from_a_control_plane_host(
     ran: tuple[dict[str, Any], str],
 ) -> None:
     directories = ran[0]["settings"]["directories"]
@@ -167,7 +169,9 @@ def test_no_proxy_is_computed_as_in_kubespray(ran: tuple[dict[str, Any], str]) -
     assert ran[0]["settings"]["no_proxy"] == "10.9.9.9,a,b,10.2.0.0/16"
 
 
-def test_no_password_is_returned_or_shown(ran: tuple[dict[str, Any], str]) -> None:
+def test_passwords_in_proxy_and_download_urls_are_neither_returned_nor_printed(
+    ran: tuple[dict[str, Any], str],
+) -> None:
     found, printed = ran
     assert found["settings"]["downloads"]["urls"] == [
         {
@@ -181,7 +185,9 @@ def test_no_password_is_returned_or_shown(ran: tuple[dict[str, Any], str]) -> No
     assert "secret" not in printed
 
 
-def test_hosts_are_checked_against_the_collected_settings(ran: tuple[dict[str, Any], str]) -> None:
+def test_between_check_compares_host_routes_and_node_count_with_the_pod_subnet(
+    ran: tuple[dict[str, Any], str],
+) -> None:
     between = ran[0]["between"]
     assert set(between["hosts"]) == {"a", "c"}
     # The route to the pods of b is not an overlap, although b has no probe result.
@@ -225,7 +231,7 @@ def test_all_settings_are_null_if_kubespray_is_missing_or_unreadable(
     assert found["between"]["hosts"]["a"]["passed"] == ["ip_wrong_family", "node_name_duplicate"]
 
 
-def test_boolean_string_is_reported_if_this_ansible_would_misread_or_refuse_it(
+def test_boolean_given_as_a_string_is_reported_if_ansible_would_misread_or_reject_it(
     tmp_path: Path,
 ) -> None:
     files = {**FILES, "roles/drain/tasks/main.yml": "- ping:\n  when: drain or fallback\n"}

@@ -97,21 +97,25 @@ def check_twice(
     return [json.loads((folder / f"{number}.json").read_text()) for number in range(2)]
 
 
-def test_verified_file_is_not_fetched_again(mirror: Mirror, tmp_path: Path) -> None:
+def test_second_mirror_check_does_not_download_a_file_that_the_first_verified(
+    mirror: Mirror, tmp_path: Path
+) -> None:
     first, second = check_twice(tmp_path, mirror, CHECKSUM)
     assert first["cluster"]["passed"] == ["mirror_file_wrong"]
     assert (second["cluster"], second["hosts"]) == (first["cluster"], {})
     assert mirror.fetched == 1
 
 
-def test_file_with_a_wrong_checksum_is_fetched_again(mirror: Mirror, tmp_path: Path) -> None:
+def test_second_mirror_check_downloads_a_file_again_if_its_checksum_was_wrong(
+    mirror: Mirror, tmp_path: Path
+) -> None:
     first, second = check_twice(tmp_path, mirror, "sha256:1")
     assert [each["id"] for each in first["cluster"]["problems"]] == ["mirror_file_wrong"]
     assert second["cluster"] == first["cluster"]
     assert mirror.fetched == 2
 
 
-def test_file_is_fetched_again_if_the_download_settings_change(
+def test_second_mirror_check_downloads_a_file_again_if_the_download_settings_changed(
     mirror: Mirror, tmp_path: Path
 ) -> None:
     first, second = check_twice(tmp_path, mirror, CHECKSUM, validate_certs=False)

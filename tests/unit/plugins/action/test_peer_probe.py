@@ -73,7 +73,7 @@ def reasons(found: dict[str, Any], name: str) -> set[str]:
     return {each["reason"] for each in found["hosts"][name]["unknown"]}
 
 
-def test_agents_are_started_with_ansibles_ssh_options(
+def test_network_test_agents_are_started_with_each_hosts_ansible_ssh_options(
     probe: Callable[..., dict[str, Any]], tmp_path: Path
 ) -> None:
     found = probe({"probes": dict.fromkeys(HOSTS, PROBE)}, "-vvv")

@@ -77,7 +77,9 @@ def play(tmp_path: Path) -> Play:
     return run
 
 
-def test_each_error_is_reported_once_with_its_hosts(play: Play, tmp_path: Path) -> None:
+def test_each_invalid_check_variable_is_reported_once_with_the_hosts_that_set_it(
+    play: Play, tmp_path: Path
+) -> None:
     folder = tmp_path / "host_vars"
     folder.mkdir()
     (folder / "n2.yml").write_text("k8n_checks: {sudo_slow: off, zone_los: off}\n")
@@ -93,7 +95,9 @@ def test_each_error_is_reported_once_with_its_hosts(play: Play, tmp_path: Path) 
     assert "preflight_report" not in output
 
 
-def test_check_variables_follow_ansibles_precedence(play: Play, tmp_path: Path) -> None:
+def test_k8n_checks_and_k8n_thresholds_follow_ansibles_variable_precedence(
+    play: Play, tmp_path: Path
+) -> None:
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars" / "all.yml").write_text("k8n_thresholds: [1]\nk8n_checks: [1]\n")
     (tmp_path / "host_vars").mkdir()
@@ -105,7 +109,9 @@ def test_check_variables_follow_ansibles_precedence(play: Play, tmp_path: Path) 
     assert said == [("k8n_checks", "[4]"), ("k8n_thresholds", "[3]")]
 
 
-def test_a_variable_that_cannot_be_evaluated_is_named(play: Play, tmp_path: Path) -> None:
+def test_error_names_the_variable_and_host_if_k8n_checks_cannot_be_templated(
+    play: Play, tmp_path: Path
+) -> None:
     (tmp_path / "host_vars").mkdir()
     (tmp_path / "host_vars" / "n2.yml").write_text("k8n_checks: '{{ nowhere }}'\n")
     code, output = play()
@@ -113,7 +119,9 @@ def test_a_variable_that_cannot_be_evaluated_is_named(play: Play, tmp_path: Path
     assert "Cannot evaluate k8n_checks for n2: " in output and "'nowhere' is undefined" in output
 
 
-def test_reports_are_written_in_a_cluster_directory(play: Play, tmp_path: Path) -> None:
+def test_report_files_are_written_by_default_in_a_cluster_directory(
+    play: Play, tmp_path: Path
+) -> None:
     (tmp_path / ".k8n").mkdir()
     code, output = play("-e", '{"k8n_checks": {"swap_on": false}}', "--limit", "n1,n2")
     assert code == 0
@@ -137,7 +145,9 @@ def test_reports_are_written_in_a_cluster_directory(play: Play, tmp_path: Path) 
     assert stat.S_IMODE((tmp_path / "reports").stat().st_mode) == 0o700
 
 
-def test_check_levels_can_be_set_per_group(play: Play, tmp_path: Path) -> None:
+def test_k8n_checks_can_set_a_different_severity_per_inventory_group(
+    play: Play, tmp_path: Path
+) -> None:
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars" / "kube_control_plane.yml").write_text("k8n_checks: {swap_on: off}\n")
     (tmp_path / "group_vars" / "kube_node.yml").write_text("k8n_checks: {sudo_slow: warn}\n")
@@ -151,7 +161,7 @@ def test_check_levels_can_be_set_per_group(play: Play, tmp_path: Path) -> None:
     ]  # fmt: skip
 
 
-def test_waiver_sets_level_warn_and_deprecated_check_name_still_works(
+def test_waiver_lowers_a_check_to_a_warning_and_a_deprecated_check_name_still_works(
     play: Play, tmp_path: Path
 ) -> None:
     (tmp_path / "group_vars").mkdir()
@@ -176,7 +186,7 @@ def test_waiver_sets_level_warn_and_deprecated_check_name_still_works(
     )
 
 
-def test_report_outside_a_cluster_directory_needs_k8n_report_dir(
+def test_report_files_are_written_outside_a_cluster_directory_only_with_k8n_report_dir(
     play: Play, tmp_path: Path
 ) -> None:
     _code, output = play()
@@ -246,7 +256,7 @@ BY_NAME = """\
 """
 
 
-def test_results_are_read_by_variable_name_and_a_failed_host_is_reported(
+def test_report_reads_results_from_named_variables_and_lists_a_host_that_failed_earlier(
     play: Play, tmp_path: Path
 ) -> None:
     (tmp_path / "site.yml").write_text(BY_NAME)
@@ -260,7 +270,9 @@ def test_results_are_read_by_variable_name_and_a_failed_host_is_reported(
     assert "PREFLIGHT: 2 of 3 hosts without findings." in output
 
 
-def test_name_of_an_undefined_variable_is_rejected(play: Play, tmp_path: Path) -> None:
+def test_report_option_that_names_an_undefined_variable_is_rejected(
+    play: Play, tmp_path: Path
+) -> None:
     (tmp_path / "site.yml").write_text(BY_NAME)
     code, output = play("-e", '{"controller": "nothing", "settings": [1]}')
     wanted = "it must be a dictionary, or the name of a registered variable that holds one"

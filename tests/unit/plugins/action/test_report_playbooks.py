@@ -92,7 +92,7 @@ def play(folder: Path, playbook: str) -> subprocess.CompletedProcess[str]:
     )  # fmt: skip
 
 
-def test_preflight_uses_per_host_levels_and_defaults_to_the_first_host(
+def test_preflight_applies_k8n_checks_per_host_and_the_first_hosts_values_cluster_wide(
     tmp_path: Path,
 ) -> None:
     _output, data, places = report(tmp_path, "preflight")
@@ -129,7 +129,7 @@ def test_preflight_uses_per_host_levels_and_defaults_to_the_first_host(
 
 
 @pytest.mark.usefixtures("no_cluster")
-def test_verify_uses_the_levels_of_cluster_hosts_only(tmp_path: Path) -> None:
+def test_verify_ignores_k8n_checks_of_hosts_outside_the_cluster(tmp_path: Path) -> None:
     output, data, places = report(tmp_path, "verify")
     assert data["levels"] == OF_FIRST
     assert data["host_levels"] == [{"levels": {"swap_on": "off"}, "hosts": ["node"]}]
@@ -167,7 +167,9 @@ def hostile(folder: Path) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("playbook", ["preflight", "verify"])
-def test_host_facts_cannot_configure_the_checks(tmp_path: Path, playbook: str) -> None:
+def test_cached_host_facts_cannot_override_check_settings_or_the_report_directory(
+    tmp_path: Path, playbook: str
+) -> None:
     evil = hostile(tmp_path)
     output, data, places = report(
         tmp_path, playbook, dict.fromkeys(("bastion", "cp", "node"), evil)

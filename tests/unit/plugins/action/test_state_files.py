@@ -23,7 +23,7 @@ PLAY = """
 
 
 @pytest.mark.parametrize("name", ["deployed.json", "hosts.json", "settings.json"])
-def test_only_adopt_replaces_a_damaged_file(tmp_path, name):
+def test_corrupt_state_file_stops_verify_and_is_backed_up_and_replaced_by_adopt(tmp_path, name):
     def run(adopt):
         return isolated_ansible.ansible(
             tmp_path, "playbook", "-i", "hosts", "play.yml", "-e", f"adopt={adopt}"

@@ -54,14 +54,18 @@ COMMAND = {
 }
 
 
-def test_password_is_in_the_environment_but_not_in_command_lines_or_output(tmp_path: Path) -> None:
+def test_proxy_password_is_in_the_environment_but_not_in_command_lines_or_output(
+    tmp_path: Path,
+) -> None:
     said = run(tmp_path, {"k8n.cluster.through_proxy": {**COMMAND, "proxy": "{{ proxy }}"}})
     assert '"done.stdout": "1 absent ' in said
     assert "s3cr" not in said
     assert "DEPRECATION" not in said
 
 
-def test_environment_keyword_exposes_the_password(tmp_path: Path) -> None:
+def test_ansibles_environment_keyword_exposes_the_proxy_password_on_a_command_line(
+    tmp_path: Path,
+) -> None:
     """This is why through_proxy exists. It also proves that the test above can detect a leak."""
     task = {
         "ansible.builtin.command": COMMAND["args"],
@@ -70,7 +74,9 @@ def test_environment_keyword_exposes_the_password(tmp_path: Path) -> None:
     assert '"done.stdout": "1 present ' in run(tmp_path, task)
 
 
-def test_empty_proxy_keeps_the_proxy_of_the_environment(tmp_path: Path) -> None:
+def test_https_proxy_of_the_environment_is_used_if_the_proxy_option_is_empty(
+    tmp_path: Path,
+) -> None:
     said = run(
         tmp_path, {"k8n.cluster.through_proxy": {**COMMAND, "proxy": ""}}, https_proxy="http://p:1"
     )

@@ -101,7 +101,7 @@ def test_wait_for_ready_nodes_is_skipped_without_a_network_plugin(
 
 
 @pytest.mark.parametrize("found", [{"n1": WITH, "n2": WITH}, {"n1": {"failed": True}}, {}])
-def test_wait_is_kept_if_the_network_plugin_exists_or_the_state_is_unknown(
+def test_wait_for_ready_nodes_still_runs_if_a_network_plugin_exists_or_its_state_is_unknown(
     tmp_path: Path, found: dict[str, Any]
 ) -> None:
     code, output = run(tmp_path, found, variables={})
@@ -114,7 +114,7 @@ def test_wait_is_kept_if_the_network_plugin_exists_or_the_state_is_unknown(
 @pytest.mark.parametrize(
     ("deployment", "keep"), [("host", "--skip-phases=remove-etcd-member "), ("kubeadm", "")]
 )
-def test_reset_advice_after_interrupted_kubeadm_init_keeps_host_etcd_data(
+def test_kubeadm_reset_suggested_after_an_interrupted_init_spares_a_standalone_etcd(
     tmp_path: Path, deployment: str, keep: str
 ) -> None:
     found = {"n1": {**WITHOUT, "initialized": False}}
@@ -129,7 +129,7 @@ def test_reset_advice_after_interrupted_kubeadm_init_keeps_host_etcd_data(
 
 
 @pytest.mark.parametrize("playbook", ["reset", "scale"])
-def test_recovery_is_skipped_for_playbooks_that_install_no_control_plane(
+def test_recovery_from_an_interrupted_install_is_skipped_for_reset_and_scale(
     tmp_path: Path, playbook: str
 ) -> None:
     code, output = run(tmp_path, {"n1": WITHOUT}, "-e", f"k8n_playbook={playbook}", variables={})
@@ -138,7 +138,7 @@ def test_recovery_is_skipped_for_playbooks_that_install_no_control_plane(
 
 
 @real_kubespray.needs_kubespray
-def test_kubespray_wait_still_uses_the_retries_variable() -> None:
+def test_kubesprays_wait_for_ready_nodes_still_uses_the_retries_variable_that_we_override() -> None:
     tasks = yaml.safe_load((real_kubespray.ROOT / SECONDARY).read_text())
     waits = [task for task in tasks if re.search(NODES_READY, task["name"], re.I)]
     # Kubespray before 2.30 has no such wait.

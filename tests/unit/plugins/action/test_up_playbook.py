@@ -54,7 +54,9 @@ def kubespray_inside(directory: Path) -> None:
         path.write_text(text)
 
 
-def test_without_a_terminal_errors_name_the_variable_to_set(tmp_path: Path) -> None:
+def test_up_without_a_terminal_names_the_missing_variable_instead_of_prompting(
+    tmp_path: Path,
+) -> None:
     done = up(tmp_path)
     assert done.returncode == 2, done.stdout
     assert "k8n_nodes: not set, and cluster.k8n.yml does not exist yet" in done.stdout
@@ -84,7 +86,9 @@ def test_unknown_host_keys_fail_before_anything_is_written(tmp_path: Path) -> No
     assert not (tmp_path / "cluster" / "site.yml").exists()
 
 
-def test_child_run_uses_the_new_directory_and_sets_the_exit_code(tmp_path: Path) -> None:
+def test_up_runs_site_yml_in_the_new_cluster_directory_and_returns_its_exit_code(
+    tmp_path: Path,
+) -> None:
     directory = tmp_path / "cluster"
     kubespray_inside(directory)
     (tmp_path / "keys").write_text(f"10.1.1.2,10.1.1.3 ssh-ed25519 {KEY}\n")
@@ -108,7 +112,7 @@ def test_child_run_uses_the_new_directory_and_sets_the_exit_code(tmp_path: Path)
     assert list((tmp_path / "tmp").glob("*")) == [], "what the first run had is left"
 
 
-def test_check_mode_writes_nothing_and_starts_no_child_run(tmp_path: Path) -> None:
+def test_up_in_check_mode_writes_nothing_and_does_not_run_site_yml(tmp_path: Path) -> None:
     directory = tmp_path / "cluster"
     kubespray_inside(directory)
     (tmp_path / "keys").write_text(f"10.1.1.2 ssh-ed25519 {KEY}\n")
@@ -139,7 +143,7 @@ def test_k8n_nodes_that_omits_an_existing_host_is_refused(tmp_path: Path) -> Non
     assert "node-10-1-1-3: node-10-1-1-3 /usr/local/bin True True 2\n" in done.stdout
 
 
-def test_host_missing_from_a_user_written_inventory_is_refused(tmp_path: Path) -> None:
+def test_k8n_nodes_with_a_host_that_the_existing_inventory_lacks_is_refused(tmp_path: Path) -> None:
     directory = tmp_path / "cluster"
     kubespray_inside(directory)
     (tmp_path / "keys").write_text(f"10.1.1.2,10.1.1.3 ssh-ed25519 {KEY}\n")
@@ -173,7 +177,9 @@ SITE = """\
 
 
 @pytest.mark.slow
-def test_imported_up_runs_in_order_with_the_import_variables(tmp_path: Path) -> None:
+def test_imported_up_runs_between_the_surrounding_plays_with_the_vars_of_import_playbook(
+    tmp_path: Path,
+) -> None:
     kubespray_inside(tmp_path / "cluster")
     (tmp_path / "home").mkdir()
     (tmp_path / "keys").write_text(f"10.1.1.2 ssh-ed25519 {KEY}\n")
@@ -209,7 +215,9 @@ def with_mock_ssh(folder, monkeypatch, script, *options):
 
 
 @pytest.mark.slow
-def test_password_only_ssh_fails_before_installation_with_visible_advice(tmp_path, monkeypatch):
+def test_up_stops_before_installing_and_suggests_dash_k_if_ssh_needs_a_password(
+    tmp_path, monkeypatch
+):
     output = with_mock_ssh(
         tmp_path, monkeypatch, "echo 'Permission denied (password).' >&2; exit 255"
     )
@@ -234,7 +242,7 @@ def test_password_only_ssh_fails_before_installation_with_visible_advice(tmp_pat
         ("", ("-e", "{upstream_dns_servers: []}"), False),
     ],
 )
-def test_upstream_dns_is_written_only_for_a_new_cluster_without_the_setting(
+def test_upstream_dns_servers_is_written_only_for_a_new_cluster_that_does_not_set_it(
     tmp_path, monkeypatch, extra, options, is_written
 ):
     output = with_mock_ssh(
@@ -259,7 +267,7 @@ def with_site(folder, site, *options, **more):
     return up(folder, "-e", "k8n_nodes=10.1.1.2 k8n_known_hosts=keys", *options, **more)
 
 
-def test_a_refusal_and_the_next_command_follow_the_recap(tmp_path):
+def test_input_error_and_retry_command_are_printed_after_the_play_recap(tmp_path):
     done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2 k8n_nods=x ansible_password=s3cret-word")
     end = after_the_recap(done.stdout)
     assert done.returncode == 2
@@ -270,7 +278,7 @@ def test_a_refusal_and_the_next_command_follow_the_recap(tmp_path):
     assert "s3cret-word" not in done.stdout
 
 
-def test_the_summary_of_a_failed_deployment_follows_the_recap(tmp_path):
+def test_summary_of_a_failed_deployment_is_printed_after_the_play_recap(tmp_path):
     done = with_site(tmp_path, FAILING_SITE)
     end = after_the_recap(done.stdout)
     assert done.returncode == 2
@@ -280,21 +288,21 @@ def test_the_summary_of_a_failed_deployment_follows_the_recap(tmp_path):
     assert done.stdout.count("TO GO ON") == 1
 
 
-def test_the_summary_of_a_successful_run_follows_the_recap(tmp_path):
+def test_summary_of_a_successful_deployment_is_printed_after_the_play_recap(tmp_path):
     done = with_site(tmp_path, "- {hosts: all, gather_facts: false, tasks: [debug: ]}\n")
     assert done.returncode == 0
     assert after_the_recap(done.stdout).startswith("DONE"), done.stdout
     assert done.stdout.count("DONE") == 1
 
 
-def test_child_run_that_cannot_start_is_reported_as_failed(tmp_path):
+def test_up_reports_a_failure_if_site_yml_has_a_syntax_error(tmp_path):
     done = with_site(tmp_path, "- {hosts: all, taks: []}\n")
     end = after_the_recap(done.stdout)
     assert end.startswith("FAILED.\n"), done.stdout
     assert "site.yml exited with status 4" in end
 
 
-def test_refusal_is_printed_by_the_task_with_another_callback(tmp_path):
+def test_input_error_is_printed_by_the_failing_task_with_a_custom_stdout_callback(tmp_path):
     output = up(tmp_path, "-e", "k8n_nods=x", ANSIBLE_STDOUT_CALLBACK="minimal").stdout
     assert "did you mean k8n_nodes?" in output.partition("localhost | FAILED!")[0]
     assert "TO GO ON" not in output

@@ -45,7 +45,9 @@ def run(folder: Path, *arguments: str) -> tuple[int, str]:
 
 
 @needs_tags
-def test_upgrade_path_from_2_29_to_2_31(tmp_path: Path) -> None:
+def test_upgrade_path_from_kubespray_2_29_to_2_31_goes_through_2_30_and_lists_changes(
+    tmp_path: Path,
+) -> None:
     status, said = run(
         tmp_path, "-e", f"k8n_kubespray_source={REPOSITORY}", "-e", "k8n_upgrade_from=v2.29.0",
         "-e", "kubespray_version=v2.31.0",
@@ -69,7 +71,7 @@ def test_upgrade_path_from_2_29_to_2_31(tmp_path: Path) -> None:
     assert not (tmp_path / ".k8n").exists()
 
 
-def test_all_errors_are_reported_together(tmp_path: Path) -> None:
+def test_upgrade_path_reports_all_input_errors_together(tmp_path: Path) -> None:
     status, said = run(tmp_path, "-e", "k8n_kubespray_source=/nowhere", "-e", "k8n_upgrad_from=v1")
     assert status == 2
     assert (
