@@ -308,6 +308,14 @@
         fetch: true
       register: __k8n_downloads
 
+    # The download role lists these images on a control plane host, and scale.yml runs on workers.
+    - name: List the images of kubeadm that new workers get from the download cache
+      ansible.builtin.set_fact:
+        kubeadm_images: "{{ __k8n_downloads.cached_images }}"
+      when:
+        - k8n_playbook | default('cluster') == 'scale'
+        - __k8n_downloads.cached_images | default({}) | length > 0
+
     - name: Set skip_downloads
       ansible.builtin.set_fact:
         skip_downloads: true
@@ -326,7 +334,7 @@
   any_errors_fatal: true
   ignore_unreachable: true
   strategy: linear
-  tags: [control-plane, kubelet, node]
+  tags: [argument-guard, control-plane, kubelet, node]
   tasks:
     - name: Try them on the downloaded binaries
       k8n.cluster.argument_guard:

@@ -17,6 +17,7 @@
         ansible_default_ipv4: "{{ ansible_default_ipv4 | default({'address': _k8n_address}) }}"
         main_access_ip: "{{ main_access_ip | default(access_ip) | default(_k8n_address) }}"
         main_ip: "{{ main_ip | default(_k8n_address) }}"
+        main_ips: "{{ main_ips | default([_k8n_address] + ([ip6] if ip6 is defined else [])) }}"
         cacheable: true
       vars:
         _k8n_address: "{{ ip | default(ansible_host) }}"

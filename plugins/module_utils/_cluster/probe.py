@@ -31,6 +31,7 @@ from . import (
     restore_probe,
     service,
     settings,
+    stored_versions,
     sysctl,
 )
 from .ask import ask_all
@@ -56,6 +57,7 @@ PARTS = (
     "pause_image",
     "not_loaded",
     "config_maps",
+    "stored_versions",
     "failures",
 )
 
@@ -111,6 +113,7 @@ def collect(wanted: Wanted) -> dict[str, Any]:
         )
         if os.path.exists(there.kubectl) and os.path.exists(there.kubeconfig):
             parts["config_maps"] = lambda: _config_maps(there, wanted.timeout)
+            parts["stored_versions"] = lambda: stored_versions.collect(there, wanted.timeout)
             parts["control_plane"] = lambda: settle(
                 lambda: components.collect(there, wanted.timeout), components.settled, wait
             )

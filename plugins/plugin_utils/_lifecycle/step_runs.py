@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from . import playbooks
 from .context import RunContext
@@ -29,6 +29,18 @@ def kubespray(step: Step, *hosts: str) -> Command:
         *extra_vars(k8n_playbook=step.playbook, **step.variables),
         *skipped(step),
     ]
+
+
+def without(dead: Sequence[str]) -> list[str]:
+    """The --limit arguments that leave out dead workers."""
+    return limit("all", "localhost", *(f"!{host}" for host in dead)) if dead else []
+
+
+def on_all_hosts(command: Command, dead: Sequence[str]) -> Iterator[Command]:
+    """Yield a command that gathers the facts of all hosts. Those of dead workers come from the inventory."""
+    if dead:
+        yield playbooks.on_hosts(dead=dead)
+    yield [*command, *without(dead)]
 
 
 def skipped(step: Step) -> tuple[str, ...]:

@@ -131,6 +131,12 @@ class Cluster:
         return {host: part["version"] for host, part in parts.items() if part.get("version")}
 
     @cached_property
+    def stored_versions(self) -> list[str]:
+        """The Kubernetes versions of kubeadm's objects in etcd. Empty if no API server reported them."""
+        parts = (self.part(host, "stored_versions") for host in self.control_plane)
+        return next(filter(None, parts), [])
+
+    @cached_property
     def kubelet_servers(self) -> dict[str, str]:
         """The API server URL of each kubelet that has a kubeconfig."""
         parts = {host: self.part(host, "kubelet") or {} for host in self.kubelets}

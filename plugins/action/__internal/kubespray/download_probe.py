@@ -25,13 +25,17 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         full_run = self._templar.template(task_vars.get(options.FULL_RUN, False))
-        if options.flag({options.FULL_RUN: full_run}, options.FULL_RUN):
-            return {"complete": False, "reason": f"{options.FULL_RUN} is set"}
+        is_full_run = options.flag({options.FULL_RUN: full_run}, options.FULL_RUN)
         view = RunView(self, task_vars)
         if view.root is None:
             return {"complete": False, "reason": "Kubespray is not installed"}
         try:
             values = view.variables.of_host(task_vars["inventory_hostname"]).resolved()
+            if cached := host_downloads.cached_images(values):
+                reason = "the download cache is in use"
+                return {"complete": False, "reason": reason, "cached_images": cached}
+            if is_full_run:
+                return {"complete": False, "reason": f"{options.FULL_RUN} is set"}
             urls: dict[str, str] = {}
             expected = host_downloads.expected(values, urls)
         except (collection.KubesprayError, host_downloads.UnverifiableError) as exc:

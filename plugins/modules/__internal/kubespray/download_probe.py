@@ -53,6 +53,11 @@ reason:
   returned: success
   type: str
   sample: /tmp/releases/kubelet-1.35.4-amd64 is missing or differs
+cached_images:
+  description: The value of Kubespray's C(kubeadm_images) for a run without a control plane host.
+  returned: for a worker with C(download_run_once) or C(download_force_cache)
+  type: dict
+  version_added: 0.5.0
 """
 
 import json

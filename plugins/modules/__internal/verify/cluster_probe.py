@@ -513,6 +513,15 @@ config_maps:
   elements: dict
   version_added: 0.3.0
   sample: [{component: kube-proxy, source: kube-proxy}]
+stored_versions:
+  description:
+    - The distinct Kubernetes versions of the ConfigMap C(kubeadm-config) and the DaemonSet C(kube-proxy).
+    - V(null) if they cannot be read, and without O(control_plane).
+  returned: always
+  type: list
+  elements: str
+  version_added: 0.5.0
+  sample: [1.35.4]
 failures:
   description: The return values that are V(null) after a timeout or an internal error, each with C(part) and C(reason).
   returned: always

@@ -120,5 +120,6 @@ PROBE = {
     "pause_image": Added(str),
     "not_loaded": Added([{"component": str, "source": str}]),
     "config_maps": Added([{"component": str, "source": str}]),
+    "stored_versions": Added(_TEXTS),
     "failures": Added([{"part": str, "reason": str}]),
 }

@@ -111,6 +111,25 @@ def sources(
     )
 
 
+def cached_images(values: Values) -> dict[str, Any]:
+    """Return Kubespray's kubeadm_images for a worker that gets its images from the download cache, or {}."""
+    groups = set(values.raw("group_names"))
+    uses_cache = values.flag("download_run_once") or values.flag("download_force_cache")
+    is_known = values.text("kubeadm_image_repo") and values.text("kube_version")
+    if not (uses_cache and is_known) or "kube_control_plane" in groups:
+        return {}
+    return {
+        f"kubeadm_{repo.rpartition('/')[2]}": {
+            "enabled": True,
+            "container": True,
+            "repo": repo,
+            "tag": tag,
+            "groups": ["k8s_cluster"],
+        }
+        for repo, tag in (image.rsplit(":", 1) for image in _kubeadm_images(values, groups))
+    }
+
+
 def _kubeadm_images(values: Values, groups: set[str]) -> list[str]:
     """Workers need only kube-proxy, and scale.yml pulls no others there."""
     if values.flag("skip_kubeadm_images") or "k8s_cluster" not in groups:

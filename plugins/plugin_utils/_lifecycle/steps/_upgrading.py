@@ -16,7 +16,7 @@ from typing import Any
 
 from .. import step_runs
 from ..messages import FIX_TASK
-from ..playbooks import FACTS, IN_UPGRADE, PREFLIGHT, Command, extra_vars, limit, on_hosts
+from ..playbooks import FACTS, IN_UPGRADE, PREFLIGHT, Command, extra_vars
 from ..step import OPTIONAL, Step
 from ..upgrades.node_roll import NodeRoll
 
@@ -47,16 +47,11 @@ class Upgrading(Step):
 
     @property
     def _alive(self) -> list[str]:
-        return (
-            limit("all", "localhost", *(f"!{host}" for host in self.nodes.dead))
-            if self.nodes.dead
-            else []
-        )
+        return step_runs.without(self.nodes.dead)
 
-    def _facts(self) -> Iterator[Command]:
-        if self.nodes.dead:
-            yield on_hosts(dead=self.nodes.dead)
-        yield [*FACTS, *self._alive]
+    def _facts(self, command: Command = FACTS) -> Iterator[Command]:
+        """Yield the runs that cache the facts of all hosts. `command` may be any Kubespray run that gathers them."""
+        return step_runs.on_all_hosts(command, self.nodes.dead)
 
     def remainder_of(self, saved: Step) -> Step | None:
         return (

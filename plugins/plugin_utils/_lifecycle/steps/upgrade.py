@@ -30,6 +30,10 @@ from .upgrade_etcd import UpgradeEtcd
 # Kubespray drains immediately, and nothing removes the evicted pods from their Services.
 _PAUSE = "upgrade_node_pause_seconds"
 _KUBE_PROXY = [KUBESPRAY, "--tags", "facts,kube-proxy"]
+# The tag argument-guard selects a play of kubespray.yml.
+_BEFORE_ANY_CHANGE = ["--tags", "argument-guard,download,facts"]
+# The tasks of a node's upgrade whose result is stored in etcd, so that a restore may have undone them.
+_ON_NODE_OBJECT = ("node-label", "node-taint")
 # upgrade_cluster.yml sets upgrade_cluster_setup itself, so the control plane's settings count as applied too.
 _ADOPT = [playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN, upgrade_cluster_setup=True)]
 
@@ -119,11 +123,18 @@ class Upgrade(Upgrading):
         yield from (*step_runs.after_kubespray(self), *step_runs.check(self, context, *_ADOPT))
 
     def _before_workers(self, hosts: Sequence[str]) -> Iterator[Command]:
-        yield from self._facts()
+        nodes = self.nodes
+        if {*nodes.pending(nodes.workers)} <= {*nodes.prepared}:
+            yield from self._facts()
+        else:
+            # Download in one run for all hosts. The control plane's run rolls out DaemonSets to the workers, and the
+            # download role lists kube-proxy's image only if a control plane host takes part.
+            downloads = [*step_runs.kubespray(self), *extra_vars(serial="100%")]
+            yield from self._facts([*downloads, *_BEFORE_ANY_CHANGE])
         if hosts:
             yield _draining.Draining(partial(step_runs.kubespray, self), hosts)
-        if done := [host for host in self.nodes.done if host not in self.nodes.dead]:
-            tags = ",".join(["download", "facts", *self.nodes.cluster_tags])
+        if done := [host for host in nodes.done if host not in nodes.dead]:
+            tags = ",".join(["download", "facts", *nodes.cluster_tags, *_ON_NODE_OBJECT])
             yield [*step_runs.kubespray(self, *done), "--tags", tags]
 
     def run(self, command: Command, execution: Execution) -> int:

@@ -99,7 +99,13 @@ def _begun(cluster: Cluster, kubernetes: str, count: int) -> Iterator[str]:
     """Describe an upgrade that was interrupted, or that was done manually and not recorded."""
     nodes = cluster.node_of
     has_it = [host for host in nodes if nodes[host].version.removeprefix("v") == kubernetes]
-    if len(has_it) == count:
+    older = [version for version in cluster.stored_versions if version != kubernetes]
+    if older and {*cluster.control_plane} <= {*has_it}:
+        yield (
+            f"kubeadm runs again on the control plane: its objects in etcd still have version {some(older)}, as "
+            "after a restore."
+        )
+    if len(has_it) == count and not older:
         yield Fix(
             f"All nodes run Kubernetes {kubernetes} already.",
             [

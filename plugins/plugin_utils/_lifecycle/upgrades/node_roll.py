@@ -61,7 +61,8 @@ class NodeRoll(NamedTuple):
     def after(self, earlier: operation.Upgrade, cluster: Cluster, kubernetes: str) -> NodeRoll:
         """Return the roll with the progress of an `earlier` attempt.
 
-        A node is done only if it is recorded as done and also runs the new kubelet.
+        A node is done only if it is recorded as done and also runs the new kubelet. Part of the control plane's
+        upgrade is stored in etcd, where a restore undoes it, so those objects must have the new version too.
         """
         nodes, ours = cluster.node_of, earlier.cordons
         new = {host for host, node in nodes.items() if node.version.removeprefix("v") == kubernetes}
@@ -71,6 +72,8 @@ class NodeRoll(NamedTuple):
         last_run = {host for wave in earlier.waves for host in wave}
         has_drained = last_run & {*done, *new.intersection(earlier.outdated)}
         prepared = {*earlier.prepared, *(last_run if has_drained else ())}
+        if cluster.stored_versions != [kubernetes]:
+            done = [host for host in done if host not in self.control_plane]
         cordoned = [host for host, node in nodes.items() if node.cordoned]
         return self._replace(
             done=done if self.cluster_tags else [],

@@ -115,3 +115,23 @@ def test_downloads_are_skipped_only_if_every_host_can_skip_them(
     ran = isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts.yml", "site.yml", "-v")
     assert ran.returncode == 0, ran.stdout
     assert "...ignoring" not in ran.stdout
+
+
+@needs_kubespray
+@pytest.mark.parametrize(
+    ("variables", "group", "names"),
+    [
+        ({"download_run_once": True}, "kube_node", ["kubeadm_kube-proxy"]),
+        ({"download_force_cache": True}, "kube_node", ["kubeadm_kube-proxy"]),
+        ({"download_run_once": True, "skip_kubeadm_images": True}, "kube_node", []),
+        ({"download_run_once": True}, "kube_control_plane", []),
+        ({}, "kube_node", []),
+    ],
+)
+def test_a_worker_gets_kube_proxy_from_the_download_cache(variables, group, names):
+    given = {"kube_version": "1.35.4", "kubeadm_image_repo": "mirror:5000", **variables}
+    groups = {"k8s_cluster": ["node"], group: ["node"]}
+    found = host_downloads.cached_images(host_values(ROOT, given, groups=groups))
+    assert {name: (each["repo"], each["tag"]) for name, each in found.items()} == dict.fromkeys(
+        names, ("mirror:5000/kube-proxy", "v1.35.4")
+    )

@@ -18,6 +18,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import mode
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery.mid_upgrade import (
     Remaining,
 )
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
+    commands,
+)
 from recorded_cluster import HEAD, HOSTS, NEW, RECORDED, cluster, with_worker
 from test_upgrade import QUIET, RELEASE, made_with, planned
 
@@ -26,8 +29,8 @@ SAME_ETCD = RELEASE._replace(etcd="3.6.10")
 ORDER = [[HEAD], [ONE], [TWO]]
 
 
-def resumed(earlier, upgraded=(), cordoned=(), not_ready=(), release=SAME_ETCD):
-    found = json.loads(json.dumps(RECORDED["whole"][HEAD]))
+def resumed(earlier, upgraded=(), cordoned=(), not_ready=(), release=SAME_ETCD, stored=("1.36.0",)):
+    found = json.loads(json.dumps({**RECORDED["whole"][HEAD], "stored_versions": stored}))
     for node in found["kubernetes"]["nodes"]:
         node.update(cordoned=node["name"] in cordoned, ready=str(node["name"] not in not_ready))
         node.update({"version": "v1.36.0"} if node["name"] in upgraded else {})
@@ -44,7 +47,7 @@ def executed(plan, folder, failures=0, **report):
             Path(step["report_to"]).write_text(json.dumps(report))
         elif words[0].endswith("uncordon"):
             uncordoned.extend(json.loads(words[2])["_k8n_uncordon"])
-        elif '"upgrade_cluster"' in str(words) and "download,facts,apps" not in words:
+        elif '"upgrade_cluster"' in str(words) and "download,facts" not in str(words):
             drains.append(words[2] if words[1] == "--limit" else "all")
             return 2 * (len(drains) <= failures)
         return 0
@@ -58,6 +61,35 @@ def test_resumed_upgrade_skips_finished_nodes_and_leaves_a_manually_cordoned_nod
     plan = resumed(operation.Upgrade(done=[HEAD], waves=ORDER), [HEAD, ONE], [ONE, TWO], [ONE])
     assert plan.remainder_of(model.read(planned(release=SAME_ETCD).text())) == plan
     assert executed(plan, tmp_path) == (0, [f"{ONE},{TWO}"], [ONE])
+
+
+@pytest.mark.parametrize("stored", [["1.35.4"], ["1.35.4", "1.36.0"], None])
+def test_the_control_plane_is_finished_only_if_etcd_has_its_work(tmp_path, stored):
+    plan = resumed(operation.Upgrade(done=[HEAD, ONE], waves=ORDER), [HEAD, ONE], stored=stored)
+    assert executed(plan, tmp_path)[1] == [HEAD, TWO]
+    assert ("kubeadm runs again" in str(plan.steps[0].effects)) == bool(stored)
+    # The finished worker's labels and taints are stored in etcd too.
+    (again,) = (each for each in commands(plan.steps[0], [], tmp_path) if ONE in each)
+    assert again[-1].endswith(",node-label,node-taint")
+
+
+def test_adopt_is_not_offered_while_etcd_has_the_old_version():
+    for stored, is_offered in ((["1.35.4"], False), (["1.36.0"], True)):
+        plan = resumed(operation.Upgrade(done=HOSTS), HOSTS, stored=stored)
+        assert ("k8n.cluster.adopt" in str(plan.steps[0].effects)) == is_offered
+
+
+@pytest.mark.parametrize("runners", [False, True])
+def test_all_hosts_download_in_one_run_before_a_split_upgrade(tmp_path, runners):
+    (step,) = planned(release=SAME_ETCD, limits=[2]).steps
+    groups = {"kube_control_plane": [HEAD], "kube_node": HOSTS}
+    remote = step.for_runners(groups) if runners else None
+    _snapshot, downloads, control_plane, *_rest = commands(
+        step, [], tmp_path, remote=remote, groups=groups
+    )
+    assert "--limit" not in downloads and '"upgrade_cluster"' in downloads[2]
+    assert downloads[-2:] == ["--tags", "argument-guard,download,facts"]
+    assert control_plane[1:3] == ["--limit", HEAD]
 
 
 @pytest.mark.parametrize(("targets", "upgraded"), [({}, []), ({HEAD: "other settings"}, [HEAD])])
