@@ -11,12 +11,13 @@ from __future__ import annotations
 
 from collections import Counter
 from functools import partial
-from typing import Any, Collection, Iterable, Mapping
+from typing import Any, Callable, Collection, Iterable, Mapping
 from urllib.parse import quote
 
-from . import policies
+from . import placement, policies
 from .ask import ask_all, ask_pages
-from .kubernetes import Places
+from .kubernetes import Listing, Places
+from .nodes import keep as keep_node
 from .pods import is_gone, workload
 
 _MAX_NAMED = 20
@@ -37,33 +38,29 @@ def collect(
     base = [*places.command, "get", "--raw"]
     selectors = {node: str(each) for node, each in (pod_selectors or {}).items() if each}
 
+    def listed(path: str, keep: Callable[[Any], Any]) -> Any:
+        return ask_pages(base, path, keep, timeout)["items"]
+
     def matching(selector: str) -> set[str]:
         path = f"/api/v1/pods?labelSelector={quote(selector, safe='')}"
-        return set(ask_pages(base, path, lambda pod: _name(pod["metadata"]), timeout)["items"])
+        return set(listed(path, lambda pod: _name(pod["metadata"])))
 
     found = ask_all(
         {
             **{f"pods with {each}": partial(matching, each) for each in selectors.values()},
-            "pods": lambda: ask_pages(base, "/api/v1/pods", keep_pod, timeout)["items"],
-            "budgets": lambda: ask_pages(
-                base, "/apis/policy/v1/poddisruptionbudgets", keep_budget, timeout
-            )["items"],
-            "volumes": lambda: ask_pages(base, "/api/v1/persistentvolumes", keep_volume, timeout)[
-                "items"
-            ],
+            **{name: partial(listed, *listing) for name, listing in LISTS.items()},
         }
     )
+    # Without the nodes, no pod is known to have a spare node, which only makes the waves smaller.
+    found["errors"].pop("nodes", None)
     if found["errors"]:
         return {"nodes": None, "errors": found["errors"]}
+    selected = {node: found[f"pods with {each}"] for node, each in selectors.items()}
+    lists = (found["pods"], found["budgets"])
+    stopped = loads(found, nodes, selected)
     return {
         "nodes": {
-            node: forecast(
-                found["pods"],
-                found["budgets"],
-                node,
-                found["volumes"],
-                found[f"pods with {selectors[node]}"] if node in selectors else None,
-            )
+            node: {**forecast(*lists, node, found["volumes"], selected.get(node)), **stopped[node]}
             for node in nodes
         },
         "errors": {},
@@ -90,6 +87,7 @@ def keep_pod(pod: Any) -> dict[str, Any]:
             for each in pod["status"].get("conditions") or ()
         ),
         "data": any("emptyDir" in volume for volume in spec.get("volumes") or ()),
+        "constraints": placement.constraints(spec),
         "claims": [
             f"{metadata['namespace']}/{volume['persistentVolumeClaim']['claimName']}"
             for volume in spec.get("volumes") or ()
@@ -110,6 +108,7 @@ def keep_volume(volume: Any) -> dict[str, Any]:
     return {
         "claim": f"{claim['namespace']}/{claim['name']}" if claim else "",
         "local": "local" in spec or "hostPath" in spec,
+        "required": required,
         # Several terms are ORed, so only a single term can pin the volume.
         "only": [
             each["values"][0]
@@ -133,31 +132,50 @@ def keep_budget(budget: Any) -> dict[str, Any]:
     }
 
 
+# The API path of each list that a forecast needs, and the function that extracts the needed fields of an item.
+LISTS: dict[str, Listing] = {
+    "pods": ("/api/v1/pods", keep_pod),
+    "budgets": ("/apis/policy/v1/poddisruptionbudgets", keep_budget),
+    "volumes": ("/api/v1/persistentvolumes", keep_volume),
+    "nodes": ("/api/v1/nodes", keep_node),
+}
+
+
 def _name(item: Any) -> str:
     return f"{item['namespace']}/{item['name']}"
 
 
-def _evictions(pods: Any, budgets: Any) -> dict[str, Any]:
+def _covering(pod: Any, budgets: Any) -> list[Any]:
+    return [
+        budget
+        for budget in budgets
+        if budget["namespace"] == pod["namespace"]
+        and budget["selector"] is not None
+        and policies.selects(budget["selector"], pod["labels"])
+    ]
+
+
+def _evictions(pods: Any, budgets: Any, pinned: set[str]) -> dict[str, Any]:
     """Return the budgets and pods for which the eviction API would refuse.
 
-    Neither list is truncated, because the user accepts budgets by name.
+    A pod with a claim in `pinned` cannot start before the uncordon, so its eviction uses up a disruption for the whole
+    drain. Neither list is truncated, because the user accepts budgets by name.
     """
     forbidden, overlapping = set(), []
+    used: Counter[str] = Counter()
     for pod in pods:
         if pod["pending"]:
             continue
-        covering = [
-            budget
-            for budget in budgets
-            if budget["namespace"] == pod["namespace"]
-            and budget["selector"] is not None
-            and policies.selects(budget["selector"], pod["labels"])
-        ]
+        covering = _covering(pod, budgets)
         if len(covering) > 1:
             overlapping.append({"pod": _name(pod), "budgets": [*map(_name, covering)]})
         for budget in covering:
             if budget["allowed"] <= 0 and (pod["ready"] or not budget["evicts_unready"]):
                 forbidden.add(_name(budget))
+            elif pod["ready"] and pinned.intersection(pod["claims"]):
+                used[_name(budget)] += 1
+                if used[_name(budget)] > budget["allowed"]:
+                    forbidden.add(_name(budget))
     return {"forbidden": sorted(forbidden), "overlapping": overlapping}
 
 
@@ -174,6 +192,40 @@ def spread(ready: Iterable[tuple[str, str]]) -> dict[str, dict[str, int]]:
     return found
 
 
+def loads(
+    lists: Mapping[str, Any], nodes: Collection[str], selected: Mapping[str, Collection[str]]
+) -> dict[str, dict[str, Any]]:
+    """Return what stops with each node, for choosing the nodes that can go down together. `lists` follows LISTS.
+
+    For "spread", see spread(). "budgeted" has an entry for each pod under a PodDisruptionBudget, with the result of
+    Placement.spare(). Pods that a drain leaves count too, because a reboot stops them: those of DaemonSets, and those
+    outside the node's entry in `selected`.
+    """
+    alive = [pod for pod in lists["pods"] if not pod["over"]]
+    places = placement.Placement(alive, lists["volumes"], lists["nodes"] or ())
+    serving = spread((pod["node"], "/".join(pod["owner"][:3])) for pod in alive if _serves(pod))
+    found: dict[str, dict[str, Any]] = {
+        node: {"node": node, "spread": serving.get(node, {}), "budgeted": []} for node in nodes
+    }
+    # Unready pods count, because they may be ready by the time of the drain.
+    for pod in (each for each in alive if each["node"] in found):
+        chosen = selected.get(pod["node"])
+        is_evicted = not pod["stays"] and (chosen is None or _name(pod) in chosen)
+        found[pod["node"]]["budgeted"] += (
+            {
+                "budget": _name(budget),
+                "allowed": budget["allowed"],
+                "spare": places.spare(pod) if is_evicted else {},
+            }
+            for budget in _covering(pod, lists["budgets"])
+        )
+    return found
+
+
+def _serves(pod: Any) -> bool:
+    return bool(pod["owner"] and pod["ready"] and pod["owner"][1] != "Job")
+
+
 def forecast(
     pods: Any, budgets: Any, node: str, volumes: Any = (), selected: Collection[str] | None = None
 ) -> dict[str, Any]:
@@ -182,7 +234,7 @@ def forecast(
     "single" pods have no other replica. "together" pods have other replicas, but no ready one on another node. "lost"
     pods have no controller to recreate them. "data" pods lose an emptyDir volume. "bound" pods have a volume that stays
     on the host. "overlapping" pods are covered by several budgets. "forbidden" lists the budgets that currently block
-    an eviction. For "spread", see spread().
+    an eviction, or that would before the drain ends.
 
     If `selected` is given, the drain evicts only those pods.
     """
@@ -193,11 +245,7 @@ def forecast(
     if selected is not None:
         leaving = [pod for pod in leaving if _name(pod) in selected]
 
-    replicas = [
-        (pod, "/".join(pod["owner"][:3]))
-        for pod in leaving
-        if pod["owner"] and pod["ready"] and pod["owner"][1] != "Job"
-    ]
+    replicas = [(pod, "/".join(pod["owner"][:3])) for pod in leaving if _serves(pod)]
     owners = {tuple(pod["owner"]): name for pod, name in replicas}
     serving = spread(
         (pod["node"], name)
@@ -215,9 +263,8 @@ def forecast(
         "together": named(
             pod for pod, name in replicas if nodes[name] == 1 < count[tuple(pod["owner"])]
         ),
-        "spread": nodes,
         "lost": named(pod for pod in leaving if not pod["owner"]),
         "data": named(pod for pod in leaving if pod["data"]),
         "bound": named(pod for pod in leaving if there.intersection(pod["claims"])),
-        **_evictions(leaving, budgets),
+        **_evictions(leaving, budgets, {each["claim"] for each in volumes if node in each["only"]}),
     }

@@ -12,8 +12,8 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Reads all pods, PodDisruptionBudgets and PersistentVolumes from the local API server, and returns the effect of
-    draining each node. It changes nothing.
+  - Reads all pods, nodes, PodDisruptionBudgets and PersistentVolumes from the local API server, and returns the effect
+    of draining each node. It changes nothing.
   - Must run on a control plane host with root privileges (C(become)).
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
@@ -55,6 +55,8 @@ nodes:
       single: [default/web-7c5b]
       together: []
       spread: {default/ReplicaSet/web: 1, default/StatefulSet/db: 3}
+      node: node5
+      budgeted: [{budget: default/web, allowed: 1, spare: {node6: kubernetes.io/hostname=node6}}]
       lost: []
       data: [default/cache-0]
       bound: [default/db-0]

@@ -17,17 +17,25 @@ With --limit, Kubespray's scale.yml and upgrade_cluster.yml touch two other host
 
 from __future__ import annotations
 
+import json
 import re
 import shlex
 from collections.abc import Callable, Collection, Mapping, Sequence
+from functools import partial
+from typing import Any
+from urllib.parse import quote
+
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import drain
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ask import ask_all
 
 from ..._execution.lock.lease import HostError
 from ..._kubespray.settings.values import Values
-from ..._lifecycle.draining.waves import Spreads
+from ..._lifecycle.draining.waves import Loads, loads
 from . import waves
 from .shell import Shell
 from .variables import CERTIFICATE_KEY, UnsupportedError
 
+_PAGE, _MAX_PAGES = 500, 1000
 _CACHE, _PROMPT = "uses the control node's download cache", "prompts in a terminal"
 _LOCAL_FLAGS = {
     "download_run_once": _CACHE,
@@ -93,24 +101,32 @@ class Cluster:
 
     def states(self) -> dict[str, str]:
         """Return the state of each node, by host. Raises HostError."""
-        return waves.states(self._get("nodes", waves.JSONPATH), self._names)
+        return waves.states(self._get("nodes", "-o", f"jsonpath={waves.JSONPATH}"), self._names)
 
-    def spreads(self) -> Spreads:
-        """Return how the ready pods of each workload are spread over the hosts. Raises HostError."""
-        return waves.spreads(self._get("pods", waves.PODS_JSONPATH), self._names)
+    def loads(self) -> Loads:
+        """Return the pods that stop with each host, or {} if a response is malformed. Raises HostError."""
+        lists = ask_all({name: partial(self._list, *each) for name, each in drain.LISTS.items()})
+        if lists["errors"]:
+            return {}
+        found = drain.loads(lists, {*self._names.values()}, {})
+        return loads({host: found[name] for host, name in self._names.items()})
 
-    def _get(self, kind: str, jsonpath: str) -> str:
+    def _list(self, path: str, keep: Callable[[Any], Any]) -> list[Any]:
+        items: list[Any] = []
+        more = ""
+        for _page in range(_MAX_PAGES):
+            output = self._get("--raw", f"{path}?limit={_PAGE}{more}")
+            # A login banner may come first, and SSH's closing message last.
+            page = json.JSONDecoder().raw_decode(output, output.index("\n{") + 1)[0]
+            items += map(keep, page["items"])
+            if not (token := page["metadata"].get("continue")):
+                return items
+            more = f"&continue={quote(token, safe='')}"
+        raise HostError(f"{path} has more than {_MAX_PAGES} pages")
+
+    def _get(self, *arguments: str) -> str:
         login = f"--kubeconfig={self._config}/admin.conf"
-        return self._run(
-            "kubectl",
-            login,
-            "--request-timeout=60s",
-            "get",
-            kind,
-            "-A",
-            "-o",
-            f"jsonpath={jsonpath}",
-        )
+        return self._run("kubectl", login, "--request-timeout=60s", "get", *arguments)
 
     def join_variables(self) -> dict[str, object]:
         """Extra variables for a wave. No batch may be running. Raises HostError."""

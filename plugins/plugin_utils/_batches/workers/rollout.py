@@ -108,7 +108,7 @@ class Rollout:
                 live = self.cluster.states()
                 wave = (
                     waves.to_upgrade(
-                        pending, self._lost, live, most, self.cluster.spreads() if most > 1 else {}
+                        pending, self._lost, live, most, self.cluster.loads() if most > 1 else {}
                     )
                     if self.work.drains
                     else waves.to_add(pending, self._lost, live, {*self.work.hosts})

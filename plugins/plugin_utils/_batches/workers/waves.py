@@ -13,21 +13,13 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster.drain import spread
-
-from ..._lifecycle.draining.waves import Spreads, chosen
+from ..._lifecycle.draining.waves import Loads, chosen
 
 JSONPATH = (
     '{range .items[*]}node={.metadata.name},{.status.conditions[?(@.type=="Ready")].status},'
     '{.spec.unschedulable}{"\\n"}{end}'
 )
 _NODE = re.compile(r"^node=([a-z0-9.-]+),(\w*),(\w*)\r?$", re.MULTILINE)
-PODS_JSONPATH = (
-    "{range .items[*]}pod={.spec.nodeName},{.metadata.namespace},"
-    "{.metadata.ownerReferences[?(@.controller==true)]['kind','name']},"
-    '{.status.conditions[?(@.type=="Ready")].status},{.metadata.deletionTimestamp}{"\\n"}{end}'
-)
-_READY_POD = re.compile(r"^pod=([^,\s]+),([^,\s]+),(\w+) ([^,\s]+),True,\r?$", re.MULTILINE)
 READY, NOT_READY, CORDONED, ABSENT = "Ready", "not Ready", "cordoned", "not registered"
 
 
@@ -47,19 +39,6 @@ def states(output: str, node_names: Mapping[str, str]) -> dict[str, str]:
     return {host: found.get(name, ABSENT) for host, name in node_names.items()}
 
 
-def spreads(output: str, node_names: Mapping[str, str]) -> Spreads:
-    """Return how workloads are spread over the hosts, from kubectl's output for PODS_JSONPATH."""
-    found = spread(
-        (
-            node,
-            f"{namespace}/{kind}/{name.rpartition('-')[0] or name if kind == 'ReplicaSet' else name}",
-        )
-        for node, namespace, kind, name in _READY_POD.findall(output)
-        if kind not in ("DaemonSet", "Job", "Node")
-    )
-    return {host: found.get(name, {}) for host, name in node_names.items()}
-
-
 def to_add(
     pending: Sequence[str], lost: Collection[str], live: Mapping[str, str], new: Collection[str]
 ) -> Wave:
@@ -77,7 +56,7 @@ def to_upgrade(
     lost: Collection[str],
     live: Mapping[str, str],
     limit: int,
-    known: Spreads,
+    known: Loads,
 ) -> Wave:
     """Return the next wave to upgrade, starting with the unfinished hosts of lost batches.
 

@@ -30,7 +30,14 @@ def effective(
     """
     if upgrade and not _flag(variables, "drain_nodes", True):
         nothing: dict[str, Any] = {key: [] for key in _SHAPE}
-        return {**nothing, "pods": 0, "notes": ["Cordoned but not drained: drain_nodes is false."]}
+        notes = ["Cordoned but not drained: drain_nodes is false."]
+        # Keep the keys by which waves are chosen.
+        return {
+            **(drain if isinstance(drain, Mapping) else {}),
+            **nothing,
+            "pods": 0,
+            "notes": notes,
+        }
     found = (
         {"overlapping": [], "together": [], **drain, "notes": [], "accepted": accepted}
         if isinstance(drain, Mapping)

@@ -11,17 +11,41 @@ from __future__ import annotations
 
 import re
 from collections import Counter, deque
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import chain, repeat
-from typing import Any
+from typing import Any, NamedTuple
 
+from ..._live.shape import Added, fits
 from ..._text.outside import show
 
-# Host -> workload with a ready pod on that host -> number of nodes on which the workload has a ready pod.
-Spreads = Mapping[str, Mapping[str, int]]
 # Kubespray's default.
 DEFAULT_SERIAL = "20%"
-RULE = "No wave takes all the nodes that serve a workload. Pods move, so each wave is chosen again before it starts."
+RULE = (
+    "No wave takes all the nodes that serve a workload, or more pods than a PodDisruptionBudget allows unless they can "
+    "start elsewhere. Pods move, so each wave is chosen again before it starts."
+)
+_SHAPE = {
+    "node": Added(str),
+    "spread": Added({}),
+    "budgeted": Added([{"budget": str, "allowed": int, "spare": {}}]),
+}
+
+
+class Load(NamedTuple):
+    """The pods that stop with a node. See loads() in module_utils/_cluster/drain.py."""
+
+    node: str
+    # Workload with a ready pod on this node -> number of nodes on which it has a ready pod.
+    spread: Mapping[str, int]
+    budgeted: Sequence[Mapping[str, Any]] = ()
+
+    def undrained(self) -> Load:
+        """Return the load of a node that goes down without a drain, so that its pods do not move."""
+        return self._replace(budgeted=[{**pod, "spare": {}} for pod in self.budgeted])
+
+
+# By host.
+Loads = Mapping[str, Load]
 
 
 def limits(serial: object, workers: int) -> list[int]:
@@ -37,16 +61,17 @@ def limits(serial: object, workers: int) -> list[int]:
     return found
 
 
-def spreads(forecast: Mapping[str, Any]) -> Spreads:
-    """Extract each host's workload spread from the drain_forecast results, skipping invalid results."""
-    found = {
-        host: each.get("spread", {}) for host, each in forecast.items() if isinstance(each, Mapping)
+def loads(forecast: Mapping[str, Any]) -> Loads:
+    """Extract each host's load from its drain_forecast result, skipping invalid results."""
+    return {
+        host: Load(each.get("node") or host, each.get("spread") or {}, each.get("budgeted") or ())
+        for host, each in forecast.items()
+        if fits(each, _SHAPE)
     }
-    return {host: each for host, each in found.items() if isinstance(each, Mapping)}
 
 
-def chosen(hosts: Iterable[str], sizes: Sequence[int], known: Spreads) -> Iterator[list[str]]:
-    """Split the hosts into waves that never drain all nodes of a workload, keeping their order if possible.
+def chosen(hosts: Iterable[str], sizes: Sequence[int], known: Loads) -> Iterator[list[str]]:
+    """Split the hosts into waves that follow RULE, keeping their order if possible.
 
     The last of `sizes` repeats. A host whose pods are unknown gets its own wave.
     """
@@ -55,16 +80,46 @@ def chosen(hosts: Iterable[str], sizes: Sequence[int], known: Spreads) -> Iterat
         if not pending:
             return
         wave, deferred = [pending.popleft()], []
-        drained = Counter(iter(known.get(wave[0], ())))
+        drained = Counter(iter(known[wave[0]].spread if wave[0] in known else ()))
         while pending and len(wave) < size and wave[0] in known:
             host = pending.popleft()
             # Ignore workloads that run on one node only: no grouping keeps them available.
-            if host not in known or any(
-                1 < drained[name] + 1 == nodes for name, nodes in known[host].items()
+            if (
+                host not in known
+                or any(1 < drained[name] + 1 == nodes for name, nodes in known[host].spread.items())
+                or _exceeds_a_budget([known[each] for each in (*wave, host)])
             ):
                 deferred.append(host)
             else:
                 wave.append(host)
-                drained.update(iter(known[host]))
+                drained.update(iter(known[host].spread))
         pending.extendleft(reversed(deferred))
         yield wave
+
+
+def _exceeds_a_budget(wave: Sequence[Load]) -> bool:
+    """Return whether a drain could wait for a pod that cannot start until the wave ends."""
+    by_budget: dict[str, list[tuple[str, Mapping[str, Any]]]] = {}
+    for load in wave:
+        for pod in load.budgeted:
+            by_budget.setdefault(pod["budget"], []).append((load.node, pod))
+    nodes = {load.node for load in wave}
+    for entries in by_budget.values():
+        holders, pods = {node for node, _pod in entries}, [pod for _node, pod in entries]
+        # No grouping helps with the pods of one node that cannot move even if it is drained alone.
+        is_avoidable = len(holders) > 1 or _can_move(pods, holders)
+        if len(pods) > pods[0]["allowed"] and is_avoidable and not _can_move(pods, nodes):
+            return True
+    return False
+
+
+def _can_move(pods: Iterable[Mapping[str, Any]], cordoned: Collection[str]) -> bool:
+    """Return whether each pod has a spare node, with a topology domain of its own if it needs one."""
+    taken: set[str] = set()
+    for pod in sorted(pods, key=lambda each: len(each["spare"])):
+        domains = (str(domain) for node, domain in pod["spare"].items() if node not in cordoned)
+        free = next((each for each in domains if not each or each not in taken), None)
+        if free is None:
+            return False
+        taken.add(free)
+    return True

@@ -43,7 +43,9 @@ class Plan(NamedTuple):
     progress: Progress
     survey: Survey
     systems: Mapping[str, System]
-    spreads: waves.Spreads = MappingProxyType({})
+    loads: waves.Loads = MappingProxyType({})
+    # The result of postponed(), until those hosts are back in service.
+    leaving: Sequence[str] = ()
 
     @property
     def wave_size(self) -> int:
@@ -84,6 +86,7 @@ class Plan(NamedTuple):
         finally the control node.
         """
         request, active, leader = self.request, self.progress.active, self.survey.leader
+        active = {host: each for host, each in active.items() if host not in self.leaving}
         found = [[*active]] if active else []
         single, last = [], []
         by_zone: dict[str, list[str]] = {zone: [] for zone in request.zones.values()}
@@ -98,13 +101,38 @@ class Plan(NamedTuple):
                 by_zone[request.zones[host]].append(host)
         found += sorted(single, key=lambda batch: leader in batch)
         for hosts in by_zone.values():
-            found += waves.chosen(hosts, [self.wave_size], self.spreads)
+            found += waves.chosen(hosts, [self.wave_size], self.loads)
         return [*found, *last]
 
     def knowing(self, forecast: Mapping[str, Any]) -> Plan:
         """Return a copy of the plan that uses the pod placement of this forecast."""
         by_host = {host: forecast.get(self.survey.node_name(host)) for host in self.pending}
-        return self._replace(spreads=waves.spreads(by_host))
+        options = self.request.options.hosts
+        return self._replace(
+            loads={
+                host: load if options[host].attempts else load.undrained()
+                for host, load in waves.loads(by_host).items()
+            }
+        )
+
+    def postponed(self, forecast: Mapping[str, Any]) -> list[str]:
+        """Return the hosts that leave an interrupted wave, because it is too large or its drains block each other.
+
+        These are healthy and still have pods to evict, so they can return to service until a later wave.
+        """
+        wave = [*self.progress.active]
+        found = {host: self.drain(host, forecast) or {} for host in wave}
+        is_blocked = any(each.get("forbidden") for each in found.values())
+        if len(wave) < 2 or (
+            not is_blocked and next(waves.chosen(wave, [self.wave_size], self.loads)) == wave
+        ):
+            return []
+        unhealthy = {place for place, _problem in self.survey.findings.blocking}
+        return [
+            host
+            for host in wave
+            if found[host].get("pods") and self.needs_downtime(host) and host not in unhealthy
+        ]
 
     def drain(self, host: str, forecast: Mapping[str, Any]) -> dict[str, Any] | None:
         """Return the host's drain forecast, adjusted for its drain variables, or None if unknown."""
@@ -122,6 +150,8 @@ def describe(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[str]:
     yield f"\nMAINTENANCE PLAN for {counted(len(pending))}: {progress.work}."
     if progress.done or progress.active:
         yield f"Resuming the maintenance started at {progress.started}. Finished: {some(progress.done) or 'none'}."
+    if plan.leaving:
+        yield f"The interrupted wave is split. Back in service until a later wave: {some(plan.leaving)}."
     if skipped := [host for host in plan.unfinished if host not in pending]:
         yield f"No reboot required, so not drained: {some(skipped)}."
     for number, batch in enumerate(plan.batches(), 1):

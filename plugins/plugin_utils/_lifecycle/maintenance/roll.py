@@ -82,6 +82,7 @@ class Roll:
         plan = Plan(request, saved, survey, systems(results))
         forecast = self._forecast(plan)
         plan = plan.knowing(forecast)
+        plan = plan._replace(leaving=plan.postponed(forecast))
         findings = health.lines("UNHEALTHY", plan.survey.findings.blocking)
         self.say("\n".join([*describe(plan, forecast), *findings]))
         if refused := [*text.refusals(refusals.at_start(plan, forecast))]:
@@ -92,6 +93,7 @@ class Roll:
         """Maintain the pending hosts batch by batch, and return them in the order processed."""
         saved, maintained = plan.progress, []
         saved.done += sorted({*plan.unfinished} - {*plan.pending})
+        plan = self._split(plan) if plan.leaving else plan
         # Recompute the order after each batch, because the etcd leader can change.
         while batches := plan.batches():
             if plan.wave_size > 1 and batches[0][0] not in self.request.core:
@@ -114,6 +116,23 @@ class Roll:
         if saved.remaining:
             self.say(f"Hosts outside --limit still need maintenance: {some(saved.remaining)}.")
         return maintained
+
+    def _split(self, plan: Plan) -> Plan:
+        """Return the hosts that leave an interrupted wave to service."""
+        active, leaving = plan.progress.active, [*plan.leaving]
+        ours = [host for host in leaving if active[host].uncordon]
+        # The evicted pods may need a node that stays cordoned. If there is one, the wait follows its maintenance.
+        recover = leaving if len(leaving) == len(active) else []
+        if (ours or recover) and self._run(plan, uncordon=ours, recover=recover) is None:
+            raise self._stopped(
+                plan,
+                f"{some(leaving)} or the evicted workloads are not back in service: see the error above.",
+            )
+        for host in leaving:
+            del active[host]
+        plan.progress.save(self.directory)
+        survey = plan.survey._replace(uncordoned=ours)
+        return plan._replace(survey=survey, leaving=())
 
     def _forecast(self, plan: Plan) -> Mapping[str, Any]:
         survey, options = plan.survey, self.request.options.hosts
@@ -243,6 +262,8 @@ class Roll:
         hosts = {
             host: {
                 **self.request.options.hosts[host]._asdict(),
+                # The hooks follow a host's maintenance.
+                **({"hooks": []} if host in plan.leaving else {}),
                 "node": plan.survey.node_name(host),
                 "apt": work.update
                 and not each.worked

@@ -95,7 +95,7 @@ def _was_late(first: str, execution: Execution) -> bool:
 def _in_waves(draining: Draining, pending: list[str], nodes: NodeRoll, execution: Execution) -> int:
     limits = [*nodes.limits]
     while pending:
-        known = _spreads(pending, nodes, execution) if limits[0] > 1 and pending[1:] else {}
+        known = _loads(pending, nodes, execution) if limits[0] > 1 and pending[1:] else {}
         wave = next(waves.chosen(pending, limits, known))
         execution.say(f"\nWAVE: {some(wave, 10)}")
         _note(execution.folder, [wave])
@@ -108,14 +108,14 @@ def _in_waves(draining: Draining, pending: list[str], nodes: NodeRoll, execution
     return 0
 
 
-def _spreads(hosts: Sequence[str], nodes: NodeRoll, execution: Execution) -> waves.Spreads:
+def _loads(hosts: Sequence[str], nodes: NodeRoll, execution: Execution) -> waves.Loads:
     selectors = {nodes.names[host]: "" for host in hosts}
     results = child.run(
         execution.call, {"forecast": nodes.control_plane[:1], "selectors": selectors}
     )
     found = results and results["forecast"].get("nodes")
     return (
-        waves.spreads({host: found.get(nodes.names[host]) for host in hosts})
+        waves.loads({host: found.get(nodes.names[host]) for host in hosts})
         if isinstance(found, Mapping)
         else {}
     )

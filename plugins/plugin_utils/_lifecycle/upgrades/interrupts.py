@@ -78,7 +78,7 @@ def _order(roll: NodeRoll, drains: Mapping[str, Any]) -> Iterator[str]:
     if roll.kept:
         yield f"Cordoned by someone else, so neither drained nor uncordoned: {some(roll.kept)}."
     workers = roll.pending(roll.workers)
-    planned = [*waves.chosen(workers, roll.limits, waves.spreads(drains))]
+    planned = [*waves.chosen(workers, roll.limits, waves.loads(drains))]
     size = "one by one" if len(planned) == len(workers) else f"in {counted(len(planned), 'wave')}"
     parts = ["the control plane one by one"] if roll.pending(roll.control_plane) else []
     parts += [f"{counted(len(workers), 'worker')} {size}"] if workers else []

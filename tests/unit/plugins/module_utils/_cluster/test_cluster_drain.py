@@ -63,7 +63,6 @@ def test_drain_forecast_lists_pods_at_risk_and_blocking_disruption_budgets():
         "pods": 3,
         "single": ["default/one-a"],
         "together": [],
-        "spread": {},
         "lost": ["default/own-a"],
         "data": ["default/web-a"],
         "bound": ["default/own-a"],

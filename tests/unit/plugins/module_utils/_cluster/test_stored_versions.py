@@ -12,7 +12,9 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import stored_versions
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubernetes import Places
 
-CONFIG = {"data": {"ClusterConfiguration": "kind: ClusterConfiguration\nkubernetesVersion: v1.35.4\n"}}
+CONFIG = {
+    "data": {"ClusterConfiguration": "kind: ClusterConfiguration\nkubernetesVersion: v1.35.4\n"}
+}
 
 
 def proxy(image):

@@ -6,17 +6,22 @@
 
 from __future__ import annotations
 
+import json
 import random
 from types import SimpleNamespace
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._batches.workers import rollout, waves
+from ansible_collections.k8n.cluster.plugins.plugin_utils._batches.workers.cluster import Cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._batches.workers.options import Options
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.lock.lease import HostError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.context import RunContext
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.draining.waves import limits
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.draining.waves import (
+    limits,
+    loads,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.playbooks import (
     OnRunners,
 )
@@ -29,19 +34,18 @@ WORKERS = [f"w{number}" for number in range(9)]
 
 class Mock:
     first, shared = "cp", ("cp",)
-    pods = ""
 
     def __init__(self, logs):
         self.live = dict.fromkeys(["cp", *WORKERS], waves.READY)
         self.logs, self.extra, self.output, self.finished = logs, {}, [], []
-        self.unreachable, self.unavailable = set(), []
+        self.unreachable, self.unavailable, self.forecast = set(), [], {}
 
     def states(self):
         self.unavailable.append({host for host in self.live if self.live[host] != waves.READY})
         return dict(self.live)
 
-    def spreads(self):
-        return waves.spreads(self.pods, {host: host for host in self.live})
+    def loads(self):
+        return loads({host: self.forecast.get(host, {}) for host in self.live})
 
     def join_variables(self):
         return {}
@@ -98,13 +102,35 @@ def test_unavailable_nodes_never_exceed_the_limit_even_if_runners_disconnect(moc
 
 
 def test_nodes_that_host_all_ready_replicas_of_a_workload_are_not_drained_together(mock):
-    mock.pods = (
-        "pod=w0,shop,ReplicaSet web-1,True,\r\npod=w1,shop,ReplicaSet web-2,True,\n"
-        "pod=w5,shop,ReplicaSet web-1,False,\npod=w6,shop,ReplicaSet web-1,True,2027-01-01T00:00:00Z\n"
-        "pod=w0,shop,DaemonSet logs,True,\npod=w2,shop,DaemonSet logs,True,\n"
-    )
+    mock.forecast = {host: {"spread": {"web": 2}} for host in ("w0", "w1")}
     assert mock.run(["good"] * 2, [2]) == 0
     assert mock.unavailable[:2] == [{"w0", "w2"}, {"w1", "w3"}]
+
+
+@pytest.mark.parametrize(("is_intact", "first"), [(True, ["w0", "w2"]), (False, ["w0"])])
+def test_runners_read_the_budgets_page_by_page(is_intact, first):
+    def execute(_host, script, as_root):
+        page = {"metadata": {}, "items": []}
+        if "/pods" in script:
+            is_last = "continue=a%2Bb" in script
+            pod = {
+                "metadata": {"namespace": "shop", "name": "db"},
+                "spec": {"nodeName": WORKERS[is_last]},
+                "status": {},
+            }
+            page = {"metadata": {} if is_last else {"continue": "a+b"}, "items": [pod]}
+        elif "budgets" in script:
+            budget = {"metadata": {"namespace": "shop", "name": "db"}, "spec": {"selector": {}}}
+            page["items"] = [{**budget, "status": {"disruptionsAllowed": 1}}]
+        return f"banner {{}}\r\n{json.dumps(page if is_intact else {})}\r\nclosed"
+
+    shell = SimpleNamespace(run=execute, add=lambda *_given: None)
+    values = SimpleNamespace(text=lambda _name: "")
+    groups = {"kube_control_plane": ["cp"], "kube_node": WORKERS}
+    known = Cluster(shell, groups, lambda _host: values, (), True).loads()
+    assert (
+        waves.to_upgrade(WORKERS, (), dict.fromkeys(WORKERS, waves.READY), 2, known).hosts == first
+    )
 
 
 def test_upgraded_and_cordoned_nodes_and_changed_task_counts_are_saved_if_a_batch_fails(

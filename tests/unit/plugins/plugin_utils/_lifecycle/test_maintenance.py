@@ -38,7 +38,7 @@ class MockCluster:
         self.cordoned, self.down = set(), set()
         self.events, self.output, self.steps = [], [], []
         self.hooks, self.traffic, self.probes, self.levels = {}, {}, {}, {}
-        self.drain, self.in_pod = {**mock.DRAIN}, False
+        self.drain, self.drains, self.in_pod = {**mock.DRAIN}, {}, False
 
     def event(self, name, host):
         self.events.append(f"{name} {host}")
@@ -76,7 +76,12 @@ class MockCluster:
                 "levels": {},
                 "run": {"levels": self.levels, "thresholds": {}},
             },
-            "forecast": {"nodes": dict.fromkeys(step.get("selectors", ()), self.drain)},
+            "forecast": {
+                "nodes": {
+                    host: {**self.drain, **self.drains.get(host, {})}
+                    for host in step.get("selectors", ())
+                }
+            },
             "cluster_probe": {host: {**probe(host), **self.probes.get(host, {})} for host in hosts},
             "traffic": {
                 host: {**mock.traffic(host), **self.traffic.get(host, {})}
@@ -352,3 +357,41 @@ def test_admission_webhook_that_is_down_only_during_the_drain_does_not_stop_main
         "uncordon x": cluster.probes.clear,
     }
     assert cluster.run(limit="xy") == cluster.order("uncordon") == "xy"
+
+
+def waves_of(cluster):
+    return ["".join(each["work"]) for each in cluster.steps if "work" in each]
+
+
+@pytest.mark.parametrize(
+    ("variables", "waves"), [({}, ["xy", "z"]), ({"drain_nodes": False}, ["xz", "y"])]
+)
+def test_pods_that_are_not_evicted_count_against_their_budget(tmp_path, variables, waves):
+    cluster = MockCluster(tmp_path, "a", "a", "xyz")
+    budgeted = [{"budget": "shop/db", "allowed": 1, "spare": {"a": ""}}]
+    cluster.drains = {host: {"budgeted": budgeted} for host in "xy"}
+    cluster.run(limit="xyz", max_unavailable=2, variables=variables)
+    assert waves_of(cluster) == waves
+
+
+@pytest.mark.parametrize(
+    ("drains", "most", "released", "waves"),
+    [
+        ({}, 2, "", ["xy"]),
+        ({}, 1, "xy", ["x", "y"]),
+        # The drain of y has finished, and x waits for the pod that y evicted.
+        ({"x": {"forbidden": ["shop/db"]}, "y": {"pods": 0}}, 2, "x", ["y", "x"]),
+        # Both are drained, so their tasks may be half done.
+        ({"x": {"pods": 0}, "y": {"pods": 0}}, 1, "", ["xy"]),
+    ],
+)
+def test_a_resume_splits_a_wave_that_cannot_finish(tmp_path, drains, most, released, waves):
+    cluster = MockCluster(tmp_path, "a", "a", "xyz")
+    cluster.kill_at("drain y", limit="xy", max_unavailable=2)
+    cluster.drains, cluster.steps, cluster.events = drains, [], []
+    cluster.run(limit="xy", max_unavailable=most)
+    before = cluster.events[: cluster.events.index(f"drain {waves[0][0]}")]
+    assert before == [f"uncordon {host}" for host in released]
+    assert (waves_of(cluster), cluster.cordoned) == (waves, set())
+    if released:
+        assert cluster.steps[2]["recover"] == ([*"xy"] if released == "xy" else [])
