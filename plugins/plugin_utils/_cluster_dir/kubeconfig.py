@@ -16,11 +16,13 @@ from __future__ import annotations
 import base64
 import re
 from collections.abc import Collection, Iterator, Mapping
+from types import MappingProxyType
 from typing import Any
 from urllib.parse import urlsplit
 
 import yaml
 
+from .._live.addresses import for_clients
 from .._text.outside import OutsideError, bounded, printable, show
 
 # A kubeconfig written by kubeadm is about 6 KiB.
@@ -46,6 +48,8 @@ _DATA = (
     "users[0].user.client-key-data",
 )  # fmt: skip
 _SERVER = "clusters[0].cluster.server"
+# kubeadm puts this name into the certificate of every API server. An address from the inventory may be missing there.
+_CERTIFIED_NAME = "kubernetes"
 
 
 class KubeconfigError(Exception):
@@ -56,10 +60,16 @@ class KubeconfigError(Exception):
         self.mistakes = mistakes
 
 
-def rebuild(content: str, address: str, known: Collection[str] = ()) -> str:
+def rebuild(
+    content: str,
+    address: str,
+    known: Collection[str] = (),
+    control_plane: Mapping[str, Mapping[str, Any]] = MappingProxyType({}),
+) -> str:
     """Rebuild a host's kubeconfig, given as base64 in `content`. Raises KubeconfigError.
 
     The server's host is replaced by `address`, unless it is one of the inventory's other API addresses in `known`.
+    Each host in `control_plane` gets an additional context, from its inventory variables alone.
     """
     data = _load(content)
     mistakes = [*_wrong_keys(data)] or [*_wrong_values(data)]
@@ -73,6 +83,17 @@ def rebuild(content: str, address: str, known: Collection[str] = ()) -> str:
         values = {key: str(_at(data, f"{within}.{key}")) for key in _KEYS[within]}
         made[f"{each}s"] = [{"name": _at(data, f"{each}s[0].name"), each: values}]
     made["clusters"][0]["cluster"]["server"] = f"https://{_bracketed(str(host))}:{server.port}"
+    cluster, context = made["clusters"][0], made["contexts"][0]
+    for name, variables in control_plane.items():
+        url = (
+            f"https://{for_clients(variables, name)}:{variables.get('kube_apiserver_port') or 6443}"
+        )
+        own = f"{cluster['name']}-{name}"
+        server_of_host = {**cluster["cluster"], "server": url, "tls-server-name": _CERTIFIED_NAME}
+        made["clusters"].append({"name": own, "cluster": server_of_host})
+        made["contexts"].append(
+            {"name": f"{context['name']}-{name}", "context": {**context["context"], "cluster": own}}
+        )
     made["current-context"] = _at(data, "current-context")
     return yaml.safe_dump(made, sort_keys=False, width=float("inf"))
 

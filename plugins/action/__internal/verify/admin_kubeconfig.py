@@ -12,6 +12,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import kubeconfig
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 
@@ -47,9 +48,13 @@ class ActionModule(ControllerAction):
                 f"{host} does not come from an inventory file, so there is no directory for its kubeconfig. Pass an "
                 "inventory file with -i.",
             )
+        control_plane = {
+            str(name): Settled(task_vars["hostvars"][name])
+            for name in task_vars["groups"].get("kube_control_plane", ())
+        }
         try:
             text = kubeconfig.rebuild(
-                str(arguments["slurped"].get("content")), arguments["address"], known
+                str(arguments["slurped"].get("content")), arguments["address"], known, control_plane
             )
         except kubeconfig.KubeconfigError as exc:
             raise RefusedError(

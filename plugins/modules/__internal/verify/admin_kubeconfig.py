@@ -17,6 +17,7 @@ description:
     validated names, certificates and key that kubeadm generates. If the kubeconfig contains anything else, it is
     rejected and nothing is written.
   - The server address comes from the inventory.
+  - Each control plane host gets an additional context, whose name ends in C(-HOST). The current context stays.
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes

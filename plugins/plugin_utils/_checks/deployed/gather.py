@@ -19,6 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 from ..._ansible.settled import Settled
 from ..._inventory import groups as _groups
 from ..._inventory import roles
+from ..._live.addresses import for_clients
 from ..._ssh.module_failure import module_failure
 from ..._ssh.unreachable import unreachable
 from ..model import Host
@@ -96,8 +97,5 @@ def api_server(cluster: Cluster) -> dict[str, str] | None:
     """Return the first control plane host with a responding API server, and its address for clients."""
     for host in cluster.control_plane:
         if host in cluster.api_versions:
-            variables = cluster.hosts[host].variables
-            keys = ("access_ip", "ip", "access_ip6", "ip6", "ansible_host")
-            address = next((str(variables[key]) for key in keys if variables.get(key)), host)
-            return {"host": host, "address": f"[{address}]" if ":" in address else address}
+            return {"host": host, "address": for_clients(cluster.hosts[host].variables, host)}
     return None

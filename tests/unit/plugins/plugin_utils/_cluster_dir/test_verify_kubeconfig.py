@@ -95,6 +95,34 @@ def test_server_address_comes_from_the_inventory(server: str, address: str, writ
     assert yaml.safe_load(text)["clusters"][0]["cluster"]["server"] == written
 
 
+def test_each_api_server_gets_a_context_with_its_inventory_address() -> None:
+    content = encoded(ADMIN_CONF.replace("127.0.0.1:6443", "lb.example:443"))
+    control_plane = {
+        "a": {"ip": "192.0.2.2", "access_ip": "198.51.100.2"},
+        "b": {"ip6": "2001:db8::3", "kube_apiserver_port": 8443},
+        "c": {"ip": "{{ ansible_eth1.ipv4.address }}", "ansible_host": "c.example"},
+    }
+
+    plain = yaml.safe_load(rebuild(content, "192.0.2.2", {"lb.example"}))
+    made = yaml.safe_load(rebuild(content, "192.0.2.2", {"lb.example"}, control_plane))
+
+    assert {**made, "clusters": made["clusters"][:1], "contexts": made["contexts"][:1]} == plain
+    clusters = {each["name"]: each["cluster"] for each in made["clusters"]}
+    assert {
+        each["name"]: clusters[each["context"]["cluster"]] for each in made["contexts"][1:]
+    } == {
+        f"kubernetes-admin@cluster.local-{host}": {
+            "server": f"https://{address}",
+            "certificate-authority-data": "Y2E=",
+            "tls-server-name": "kubernetes",
+        }
+        for host, address in zip(
+            "abc", ("198.51.100.2:6443", "[2001:db8::3]:8443", "c.example:6443")
+        )
+    }
+    assert {each["context"]["user"] for each in made["contexts"]} == {"kubernetes-admin"}
+
+
 EXEC = {"apiVersion": "client.authentication.k8s.io/v1", "command": "sh", "args": ["-c", "id"]}
 
 
