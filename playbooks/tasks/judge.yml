@@ -124,7 +124,7 @@
     - k8n_verify_after_deploy | bool or _k8n_take_all | bool
     - _k8n_left_out | length == 0
 
-# Only if the whole cluster was probed and no finding blocks.
+# Only if no finding blocks, and the whole cluster was probed except for the dead workers that a step of apply names.
 - name: Record the deployed hosts and settings in the state files
   k8n.cluster.cluster_record:
     settings: __k8n_settings
@@ -134,9 +134,11 @@
     nodes: "{{ __k8n_cluster.nodes | map(attribute='name') | list }}"
     installed: "{{ k8n_verify_after_deploy | bool or _k8n_take_all | bool }}"
     adopt: "{{ _k8n_take_all | bool }}"
+  vars:
+    _k8n_dead: []
   when:
     - __k8n_cluster.api_server is not none
-    - _k8n_left_out | length == 0
+    - _k8n_left_out | difference(_k8n_dead) | length == 0
   run_once: true
 
 - name: Show the cluster summary and next steps

@@ -59,11 +59,20 @@ UPDATE_CERT_MANAGER = ("--tags", "cert-manager", "--skip-tags", "upgrade")
 
 
 class OnRunners(list[str]):
-    """A Kubespray run on workers that runners perform in batches. `drains` is true if the nodes become unavailable."""
+    """A Kubespray run on workers that runners perform in batches.
 
-    def __init__(self, hosts: Sequence[str], variables: Mapping[str, object], drains: bool) -> None:
+    `drains` is true if the nodes become unavailable. No batch waits for the workers in `dead`.
+    """
+
+    def __init__(
+        self,
+        hosts: Sequence[str],
+        variables: Mapping[str, object],
+        drains: bool,
+        dead: Sequence[str] = (),
+    ) -> None:
         super().__init__([KUBESPRAY, *limit(*hosts), *extra_vars(**variables)])
-        self.hosts, self.variables, self.drains = hosts, variables, drains
+        self.hosts, self.variables, self.drains, self.dead = hosts, variables, drains, dead
 
 
 def before_batches(playbook: str) -> list[Command]:

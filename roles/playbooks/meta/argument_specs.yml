@@ -302,7 +302,7 @@ argument_specs:
             type: list
             elements: str
           k8n_accept_dead:
-            description: Workers that are down, and are left out of a maintenance or an upgrade.
+            description: Workers that are down, and are left out of a maintenance or of the steps that do not need them.
             type: list
             elements: str
       k8n_repair:

@@ -71,11 +71,13 @@ class ActionModule(ControllerAction):
                 ),
             ],
         )
+        # A step of apply names the dead workers that it has left out. Nothing is known or reported about them.
+        dead = [host for host in view.extra.get("_k8n_dead", ()) if host in left_out]
         result = {
             "hosts": {
                 host: judged.as_dict()
                 for host, judged in hosts.items()
-                if judged.problems or host not in left_out
+                if (judged.problems or host not in left_out) and host not in dead
             },
             "cluster": whole.as_dict(),
             "api_server": gather.api_server(cluster),

@@ -105,7 +105,11 @@ class Rollout:
         deadline, last = time.monotonic() + WAIT_SECONDS, ""
         while not self.stopped.is_set():
             try:
-                live = self.cluster.states()
+                live = {
+                    host: state
+                    for host, state in self.cluster.states().items()
+                    if host not in self.work.dead
+                }
                 wave = (
                     waves.to_upgrade(
                         pending, self._lost, live, most, self.cluster.loads() if most > 1 else {}

@@ -12,23 +12,22 @@ Nothing here contacts a host or changes anything.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, Problem, fix_of
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, fix_of
 
 from ..._checks.settings.kept import LEFT
 from ..._inventory.deployed import Deployed
 from ..._live.cluster import Cluster
-from ..._text.fixes import extended, for_host
 from .. import kinds
 from ..context import PlanContext
 from ..differences import changes, members, renewals
-from ..messages import NO_NODES, VERIFY, Refusal
+from ..messages import NO_NODES, Refusal
 from ..model import Plan
 from ..step import Step
-
-_GONE = "If a worker is permanently lost, remove it from the inventory."
+from . import dead_workers
 
 
 def make(
@@ -40,20 +39,25 @@ def make(
     groups: Mapping[str, Sequence[str]],
     made_from: str,
     changed: changes.Changes,
+    accepted: Collection[str] = (),
 ) -> Plan:
     """Return the plan that reconciles the cluster with the inventory.
 
     `cluster` and `lost` come from gather(). `differences` are the findings of deployed_check, except those about etcd.
     `forecast` has the drain_forecast result of each node that is not in the inventory. `groups` are the inventory
-    groups, in order. `changed` comes from changes.py.
+    groups, in order. `changed` comes from changes.py. `accepted` is the value of k8n_accept_dead.
     """
+    dead = [host for host in dead_workers.down(cluster, lost) if host in accepted]
+    # A dead worker may still respond over SSH, but no step is planned for it.
+    found = {host: each for host, each in cluster.found.items() if host not in dead}
+    cluster = replace(cluster, found=found) if dead else cluster
     etcd = cluster.etcd_state.quorum_summary
     refused: list[Refusal] = [
         (each["message"], fix_of(each)) for each in differences if each["id"] != LEFT
     ]
     urgent = (kind.plan_urgent(cluster) for kind in kinds.KINDS)
     if not refused and (step := next(filter(None, urgent), None)):
-        return Plan((step,), (), etcd, made_from)
+        return Plan(tuple(dead_workers.left_out([step], dead)[0]), (), etcd, made_from)
     if cluster.nodes is None:
         # Expired certificates may be the cause.
         refused += [NO_NODES, *renewals.blocking(cluster, ())]
@@ -61,11 +65,13 @@ def make(
         return Plan((), tuple(refused), etcd, made_from)
     change = members.change(cluster, record, groups)
     context = PlanContext(cluster, lost, record, forecast, changed, _new(cluster, record), change)
-    steps, refused = _reconcile(context)
+    steps, refused = _reconcile(context, dead, accepted)
     return Plan(tuple(steps), tuple(refused), etcd, made_from)
 
 
-def _reconcile(context: PlanContext) -> tuple[list[Step], list[Refusal]]:
+def _reconcile(
+    context: PlanContext, dead: Sequence[str], accepted: Collection[str]
+) -> tuple[list[Step], list[Refusal]]:
     cluster, change, new = context.cluster, context.etcd_change, context.new
     refused = [*members.refused(cluster, context.record, change)] if change else []
     refused += (each for kind in kinds.KINDS for each in kind.preconditions(context))
@@ -76,16 +82,19 @@ def _reconcile(context: PlanContext) -> tuple[list[Step], list[Refusal]]:
         steps = kind.amend(steps, context)
     if steps:
         exempt = [host for step in steps if not step.needs_ready_hosts for host in step.hosts]
-        refused += _unhealthy_hosts(cluster, context.lost, [*new, *exempt])
+        refused += dead_workers.unhealthy_hosts(
+            cluster, context.lost, [*new, *exempt, *dead], accepted, steps
+        )
         refused += members.unhealthy(cluster, change)
         refused += (each for kind in kinds.KINDS for each in kind.conflicts(steps, context))
+    steps, waiting = dead_workers.left_out(steps, dead)
     if any(step.needs_valid_certificates for step in steps):
         refused += renewals.blocking(cluster, new)
     if refused:
         # After each step, verify requires the whole cluster to be healthy, so no step can run.
         steps = []
     refused += (each for each in planned if not isinstance(each, Step))
-    return steps, [*refused, *renewals.manual(cluster, new), *context.changed.refused]
+    return steps, [*refused, *waiting, *renewals.manual(cluster, new), *context.changed.refused]
 
 
 def _new(cluster: Cluster, record: Deployed | None) -> list[str]:
@@ -96,16 +105,3 @@ def _new(cluster: Cluster, record: Deployed | None) -> list[str]:
     there = cluster.node_of
     finished = {member.name for member in record.hosts} if record and record.hosts else set(there)
     return [host for host in cluster.kubelets if host not in there or host not in finished]
-
-
-def _unhealthy_hosts(
-    cluster: Cluster, lost: Mapping[str, Problem], new: Collection[str]
-) -> Iterator[Refusal]:
-    """Yield a refusal for each existing host that is not Ready or could not be probed."""
-    for host, node in cluster.node_of.items():
-        if host not in new and host not in lost and node.ready != "True":
-            yield f"{host} is not Ready.", extended(VERIFY, f" {_GONE}")
-    for host, problem in lost.items():
-        if host not in new:
-            fix = for_host(fix_of(problem), host)
-            yield f"{host}: {problem['message']}", Fix(f"{fix.text} {_GONE}", fix.commands)

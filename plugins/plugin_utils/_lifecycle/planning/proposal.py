@@ -76,7 +76,7 @@ def _changes(view: View) -> model.Plan:
     )
     found = (view.conflicts, view.forecast, groups, view.digest, changed)
     if not (view.record and release):
-        return plan.make(cluster, view.lost, view.record, *found)
+        return plan.make(cluster, view.lost, view.record, *found, given.dead)
     made = upgrade.make(cluster, view.lost, view.record, *found, release, _roll(view, release))
     return removed_apis.checked(
         made, view.apis, cluster.control_plane, release.kubernetes, given.confirmed

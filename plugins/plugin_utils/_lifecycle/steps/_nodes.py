@@ -9,10 +9,10 @@
 
 from __future__ import annotations
 
-from ..step import Step
+from ._partial import PartialStep
 
 
-class NodeStep(Step):
+class NodeStep(PartialStep):
     """A step that adds or removes nodes. The {} in its heading stands for the role of the hosts."""
 
     @property

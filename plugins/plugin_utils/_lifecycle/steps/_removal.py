@@ -28,7 +28,7 @@ from ..._text.outside import address, word
 from .. import playbooks, step_runs
 from ..context import PlanContext, RunContext
 from ..messages import Refusal
-from ..playbooks import AFTER_STEP, BALANCERS, FACTS, KUBESPRAY, Command
+from ..playbooks import BALANCERS, FACTS, KUBESPRAY, Command
 from ..step import Step
 from ._nodes import NodeStep
 
@@ -69,7 +69,7 @@ class Removal(NodeStep):
         if self.control_plane:
             yield step_runs.snapshot(self)
         if self.resets_hosts:
-            yield FACTS
+            yield from step_runs.on_all_hosts(FACTS, self.dead)
         inventories = [*context.inventories, str(context.folder / LEAVING)]
         yield [
             *step_runs.kubespray(self, *self.hosts),
@@ -79,9 +79,7 @@ class Removal(NodeStep):
         if self.control_plane and self.verifies:
             yield [KUBESPRAY, "--tags", BALANCERS]
         # Use adopt for a control plane host, because the record still lists it.
-        yield from step_runs.check(
-            self, context, playbooks.ADOPT if self.control_plane else playbooks.VERIFY, *AFTER_STEP
-        )
+        yield from self._check(context, playbooks.ADOPT if self.control_plane else playbooks.VERIFY)
 
     def advice(self) -> str:
         hosts = ", ".join(self.hosts)

@@ -19,7 +19,7 @@ from ..._text.words import some
 from .. import playbooks, step_runs
 from ..context import PlanContext, RunContext
 from ..messages import CONTROL_PLANE_RUNS, FIX_TASK, NODES_GUIDE, WHOLE_RUN, Refusal
-from ..playbooks import AFTER_STEP, PREFLIGHT_WITH_FACTS, PREPARE, Command, OnRunners, limit
+from ..playbooks import PREFLIGHT_WITH_FACTS, PREPARE, Command, OnRunners, limit
 from ..step import Planned, Step
 from ._nodes import NodeStep
 
@@ -113,13 +113,14 @@ class Add(NodeStep):
         if self.is_whole_run:
             yield from step_runs.deploy(self)
         else:
-            yield from ([PREPARE, *limit(*self.hosts)], [PREFLIGHT_WITH_FACTS])
+            yield [PREPARE, *limit(*self.hosts)]
+            yield from step_runs.on_all_hosts([PREFLIGHT_WITH_FACTS], self.dead)
             yield context.remote or step_runs.kubespray(self, *self.hosts)
-            yield from step_runs.check(self, context, playbooks.VERIFY, *AFTER_STEP)
+            yield from self._check(context, playbooks.VERIFY)
 
     def for_runners(self, groups: Mapping[str, Sequence[str]]) -> OnRunners | None:
         variables = {"k8n_playbook": self.playbook, **self.variables}
-        return None if self.is_whole_run else OnRunners(self.hosts, variables, drains=False)
+        return None if self.is_whole_run else OnRunners(self.hosts, variables, False, self.dead)
 
     def advice(self) -> str:
         if self.control_plane:

@@ -56,5 +56,5 @@ class Forget(Removal):
         A host that was reset but not yet deleted looks dead.
         """
         if isinstance(saved, Remove) and self.hosts == saved.hosts:
-            return saved
+            return replace(saved, dead=self.dead)
         return super().remainder_of(saved)

@@ -26,14 +26,15 @@ from .. import step_runs
 from ..context import PlanContext, RunContext
 from ..differences import renewals
 from ..messages import FIX_TASK, WHOLE_RUN
-from ..playbooks import Command
+from ..playbooks import VERIFY, Command
 from ..step import Planned, Step
+from ._partial import PartialStep
 
 # Without this Kubespray variable, a run creates only the missing certificates.
 _REFRESH = {"force_etcd_cert_refresh": True}
 
 
-class Renew(Step):
+class Renew(PartialStep):
     what = "renew"
     heading = "Renew the certificates of {}"
     resumes_by_host = True
@@ -91,7 +92,13 @@ class Renew(Step):
         return True
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield from step_runs.own_playbook(self, context) if self.is_ours else step_runs.deploy(self)
+        if not self.is_ours:
+            yield from step_runs.deploy(self)
+            return
+        if self.through:
+            yield step_runs.snapshot(self)
+        yield ["k8n.cluster.renew", *step_runs.without(self.dead)]
+        yield from self._check(context, VERIFY)
 
     def advice(self) -> str:
         return f"Renewed certificates stay in place. The others remain valid until they expire. {FIX_TASK}"

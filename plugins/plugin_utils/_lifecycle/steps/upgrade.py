@@ -99,7 +99,7 @@ class Upgrade(Upgrading):
             host for host in groups.get("kube_node", ()) if host not in local
         )
         variables = {"k8n_playbook": self.playbook, **self.variables}
-        return OnRunners(workers, variables, drains=True) if workers else None
+        return OnRunners(workers, variables, True, self.nodes.dead) if workers else None
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         nodes = self.nodes

@@ -135,3 +135,24 @@ def test_a_worker_gets_kube_proxy_from_the_download_cache(variables, group, name
     assert {name: (each["repo"], each["tag"]) for name, each in found.items()} == dict.fromkeys(
         names, ("mirror:5000/kube-proxy", "v1.35.4")
     )
+
+
+def test_the_playbook_lists_the_cached_images_for_scale(tmp_path):
+    kubespray_tree.install(tmp_path)
+    variables = {
+        "ansible_connection": "local",
+        "download_run_once": True,
+        "kube_version": "1.35.4",
+        "kubeadm_image_repo": "mirror",
+    }
+    (tmp_path / "hosts.yml").write_text(
+        yaml.safe_dump({"k8s_cluster": {"hosts": {"a": {}}, "vars": variables}})
+    )
+    plays = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/kubespray.yml").read_text())
+    probe = next(play for play in plays if play.get("tags") == ["download"])
+    listed = {"assert": {"that": "kubeadm_images['kubeadm_kube-proxy'].tag == 'v1.35.4'"}}
+    check = {"hosts": "all", "gather_facts": False, "tasks": [listed]}
+    (tmp_path / "site.yml").write_text(yaml.safe_dump([probe, check]))
+    arguments = ("-i", "hosts.yml", "site.yml", "-e", "k8n_playbook=scale")
+    ran = isolated_ansible.ansible(tmp_path, "playbook", *arguments)
+    assert ran.returncode == 0, ran.stdout

@@ -75,8 +75,8 @@ class Mock:
             "stdout": f"PLAY RECAP\n\x1b[0;33m{hosts[0]}\x1b[0m  : ok=9  changed=7".encode(),
         }, ""
 
-    def run(self, runners, limits=(), size=100):
-        work = OnRunners(WORKERS, {}, bool(limits))
+    def run(self, runners, limits=(), size=100, dead=()):
+        work = OnRunners(WORKERS, {}, bool(limits), dead)
         return rollout.Rollout(
             work, Options(runners, size), limits, (), self, self, self.logs, self.output.append
         ).run()
@@ -183,6 +183,13 @@ def test_node_join_is_not_retried_on_another_runner_if_the_control_plane_is_not_
     mock.live["cp"] = waves.NOT_READY
     assert mock.run(["lost", "good"]) == rollout.HALTED
     assert mock.output[-1] == "No batch can start: cp is not Ready."
+
+
+@pytest.mark.parametrize("limits", [(), [1]])
+def test_no_batch_waits_for_an_accepted_dead_worker(mock, limits):
+    mock.live["dead"] = waves.NOT_READY
+    assert mock.run(["lost", "good"], limits, dead=["dead"]) == 0
+    assert sorted(mock.finished) == WORKERS
 
 
 def test_node_list_output_is_parsed_into_ready_cordoned_not_ready_or_absent_per_host():
