@@ -43,7 +43,7 @@ def validate(
     mistakes = []
     fit = dict(given)
     for name, option in options.items():
-        # ansible-core's validator crashes if it gets a number instead of a dictionary.
+        # Reject a non-dictionary value here, because ansible-core's validator crashes on a number for a dict option.
         if option["type"] == "dict" and not isinstance(fit.get(name, {}), Mapping):
             value = fit.pop(name)
             if value is not None:
@@ -58,7 +58,10 @@ def validate(
 
 
 def _too_small(options: Mapping[str, Any], values: Mapping[str, Any], place: str = "") -> list[str]:
-    """Return an error for each numeric option that is not positive. `place` is the parent option's prefix."""
+    """Return an error for each numeric option that is not positive.
+
+    `place` is the prefix for the names of nested options in the messages, such as "parent.".
+    """
     mistakes = []
     for name, option in options.items():
         value = values.get(name)
@@ -118,7 +121,7 @@ class CheckAction(ActionBase):
     def run_module(
         self, name: str, arguments: dict[str, Any], variables: dict[str, Any]
     ) -> dict[str, Any]:
-        """Run a module of this collection, and return its result after module_result.cleaned().
+        """Run a module of this collection, and return its result without the keys that Ansible would act on.
 
         Raises ModuleError if the module could not run, or if its result has no measurements.
         """
@@ -147,10 +150,11 @@ class CheckAction(ActionBase):
         return judge_names(options["expected"], *measured.hostname(given), options["renamed"])
 
     def _is_pipelining_enabled(self, module_style: str, wrap_async: bool = False) -> bool:
-        """Use pipelining whenever the connection supports it, even if it is disabled.
+        """Use pipelining whenever the connection supports it, even if the user's configuration disables it.
 
-        Pipelining may be disabled because of sudo, but these modules start sudo themselves on the host. An uploaded
-        module would stay on the host if the run is killed, and these modules contain the become password.
+        Users disable pipelining because it can conflict with become, but the check modules run without become and call
+        sudo themselves. Without pipelining, Ansible uploads the module as a file, which contains the become password
+        and would stay on the host if the run is killed.
         """
         if super()._is_pipelining_enabled(module_style, wrap_async):
             return True
@@ -162,7 +166,7 @@ class CheckAction(ActionBase):
 
     @contextlib.contextmanager
     def _as_login(self) -> Iterator[None]:
-        """Disable become in this context, because sudo itself is being checked."""
+        """Run as the plain SSH user, without become, inside this context manager: sudo is one of the things checked."""
         self._become = self._connection.become
         self._connection.set_become_plugin(None)
         try:

@@ -53,7 +53,10 @@ def _say_refusal(refusal: RefusedError) -> None:
 
 
 def say_operation(task_vars: dict[str, Any]) -> None:
-    """Print the notice about a recorded operation once per run, unless the progress callback prints it at the end."""
+    """Tell the user if a run of apply, up, maintain or restore is in progress, unfinished or finished unattended.
+
+    The notice is printed once per run, and not at all with the progress callback, which prints it at the end.
+    """
     said, hosts = journal.own().with_suffix(".notice"), task_vars["groups"].get("all")
     if not hosts or C.DEFAULT_STDOUT_CALLBACK == "k8n.cluster.progress" or said.exists():
         return
@@ -81,7 +84,8 @@ class ControllerAction(ActionBase):
     spec: ClassVar[dict[str, Any]] = {}
     # Whether the action's variables include host facts. Needed to evaluate variables as Kubespray will see them.
     sees_facts: ClassVar[bool] = False
-    # Raw options that take an earlier task's result (see _ansible/registered): a single result, or one per host.
+    # The names of the options whose value is an earlier task's result, or the name of its registered variable (see
+    # _ansible/registered). An option in `results` takes a single result; one in `results_of_hosts` takes one per host.
     results: ClassVar[Sequence[str]] = ()
     results_of_hosts: ClassVar[Sequence[str]] = ()
 
@@ -101,7 +105,8 @@ class ControllerAction(ActionBase):
     ) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = self.validate_argument_spec(argument_spec=self.spec)[1]
-        # A task's objects live until its process exits, so frequent garbage collection would free nothing.
+        # Run the garbage collector less often. A task's objects live until its process exits, so a collection would
+        # free nothing.
         gc.set_threshold(100_000)
         variables = task_vars or {}
         if not self.sees_facts:
@@ -116,7 +121,7 @@ class ControllerAction(ActionBase):
         except RefusedError as exc:
             msg = exc.msg
             if ending.add_failure(fix_options.added(str(exc)), fix_options.added(msg)):
-                # Ansible shows the task's message before the recap, and the list follows the recap.
+                # The list of errors is now queued for after Ansible's recap, so it appears below this task's message.
                 msg = msg.replace(", listed above.", ", listed below.")
             else:
                 _say_refusal(exc)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""An action that runs the module of the same name, and keeps Ansible from acting on the host's result."""
+"""An action plugin that runs the module of the same name, and sanitizes the result that the host returns."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ._ssh.module_result import cleaned
 
 
 class HostModule(ActionBase):
-    """Returns the module's result without facts, and with each warning attributed to its host."""
+    """Runs the module. Facts are removed from its result, and each warning is prefixed with the host's name."""
 
     _supports_check_mode = True
     _supports_async = True
@@ -39,7 +39,10 @@ class HostModule(ActionBase):
 
 
 def journal_fix(message: str, host: str) -> Fix | None:
-    """Return the command to read the journal that a module's error mentions. It contains no text from the host."""
+    """Return a fix with the journalctl command if a module's error mentions the etcd or kubelet journal.
+
+    The fix copies nothing from `message`, which comes from the host and is untrusted.
+    """
     for unit in ("etcd", "kubelet"):
         if f"the {unit} journal" in message:
             command = on_host(["journalctl", "-u", unit, "-n", "50"], host, purpose=DIAGNOSE)

@@ -16,7 +16,7 @@ class RefusedError(Exception):
     """The task cannot proceed. `text` tells the user what to fix; `msg` is the message in the task result."""
 
     def __init__(self, text: str, msg: str, **values: Any) -> None:
-        """`values` are added to the task result."""
+        """The keyword arguments in `values` become additional keys of the failed task's result."""
         super().__init__(text)
         self.msg = msg
         self.values = values

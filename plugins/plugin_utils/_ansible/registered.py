@@ -22,11 +22,17 @@ _WANTED = "a dictionary, or the name of a registered variable that holds one"
 
 
 class RegisteredError(Exception):
-    """The value is neither a result nor the name of one. The caller prefixes the message with the option name."""
+    """An option's value is neither a task result nor the name of a registered variable.
+
+    The caller prefixes the message with the option's name.
+    """
 
 
 def result(given: object, variables: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Return `given`, or the value that it names in `variables`. Raises RegisteredError."""
+    """Return the task result `given`. If `given` is a string, return the variable of that name in `variables`.
+
+    Raises RegisteredError if the value is not a mapping.
+    """
     found = variables.get(given) if isinstance(given, str) else given
     if not isinstance(found, Mapping):
         raise RegisteredError(f"is {show(given)}, it must be {_WANTED}")
@@ -34,10 +40,11 @@ def result(given: object, variables: Mapping[str, Any]) -> Mapping[str, Any]:
 
 
 def of_hosts(given: object, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the results by host. Raises RegisteredError.
+    """Return a mapping from each host to its task result. Raises RegisteredError.
 
-    A variable name is looked up on every host of the play, and gives None for a host that lacks it. NAME.KEY refers to
-    a single result that holds all hosts' results under KEY; hosts that are missing there are omitted.
+    `given` is that mapping itself, or the name of a registered variable, or NAME.KEY. A variable name is looked up on
+    every host of the play, and gives None for a host that lacks it. NAME.KEY means that the variable NAME holds all
+    hosts' results under KEY; hosts that are missing there are omitted.
     """
     if not isinstance(given, str):
         return dict(result(given, task_vars))

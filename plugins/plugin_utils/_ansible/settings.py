@@ -9,32 +9,36 @@
 
 from __future__ import annotations
 
-# Files that Ansible's main process keeps open per worker, and in addition (ansible-core 2.18, with 10 and 40 workers).
+# Ansible's main process keeps FILES_PER_FORK files open for each worker, plus a fixed FILES_BESIDE (measured with
+# ansible-core 2.18, with 10 and 40 workers).
 FILES_PER_FORK = 4
 FILES_BESIDE = 40
 # The size of an Ansible worker process that holds Kubespray's variables.
 MEMORY_PER_FORK_MB = 100
-# The main process's memory per host: 0.3 MiB in preflight (docs/automation.md), and more with facts.
+# The memory that Ansible's main process needs per host. Preflight takes 0.3 MiB (docs/automation.md); the value is
+# rounded up because gathered facts take more.
 MEMORY_PER_HOST_MB = 1
-# More workers per core only wait for each other, because starting a module costs CPU time on the control node.
+# The most Ansible forks to recommend per CPU core. Starting a module costs CPU time on the control node, so additional
+# workers would only wait for the CPU.
 FORKS_PER_CORE = 10
-# Ansible's default; fewer forks have no benefit.
+# The lowest forks value to recommend. It is Ansible's default, and a lower one has no benefit.
 LEAST_FORKS = 5
 
-# Ansible's default timeout, even with its 2 s extra for sudo, is shorter than the 20 s that sudo waits for an
-# unresponsive name server.
+# The recommended and the lowest acceptable connection timeout. Ansible's default is too short: even with the 2 s that
+# Ansible adds for sudo, it expires during the 20 s that sudo waits for an unresponsive name server.
 TIMEOUT_SECONDS = 60
 LEAST_TIMEOUT_SECONDS = 30
 
-# kubeadm alone may take 300 s, and pulling all images takes longer.
+# The lowest acceptable task_timeout. A single kubeadm task may take 300 s, and pulling all images takes longer.
 LEAST_TASK_TIMEOUT_SECONDS = 900
 
 # The fact cache plugins whose connection setting is a directory.
 FILE_CACHES = ("jsonfile", "pickle", "yaml", "toml")
 
-# The same value as in Kubespray's ansible.cfg.
+# How long ssh keeps an idle connection open (ControlPersist). Kubespray's ansible.cfg has the same value.
 CONTROL_PERSIST = "30m"
-# The limit for a Unix socket path, minus the 17-character suffix that ssh appends while it creates the socket.
+# The longest usable SSH ControlPath: the limit for a Unix socket path, minus the 17-character suffix that ssh appends
+# while it creates the socket.
 LONGEST_CONTROL_PATH = 108 - 1 - 17
 
 
@@ -48,11 +52,15 @@ def forks(hosts: int, cores: int, memory_mb: int) -> int:
 
 
 def hosts_of_a_run(wanted: int, available_mb: int | None, workers: int) -> int:
-    """Return `wanted`, capped at the number of hosts that fit in `available_mb` (None if unknown)."""
+    """Return how many hosts one ansible-playbook process can handle in `available_mb` of memory, at most `wanted`.
+
+    `workers` is the number of forks. If `available_mb` is None (unknown), return `wanted`.
+    """
     if available_mb is None:
         return wanted
     most = (available_mb - workers * MEMORY_PER_FORK_MB) // MEMORY_PER_HOST_MB
     if most < workers:
-        # With fewer hosts than forks, each host needs its own worker.
+        # Fewer hosts fit than there are forks. Ansible then starts only one worker per host, so recompute with the
+        # memory of one worker for each host.
         most = available_mb // (MEMORY_PER_FORK_MB + MEMORY_PER_HOST_MB)
     return max(min(wanted, most), 1)

@@ -14,9 +14,10 @@ from ansible.errors import AnsibleError
 
 
 class Settled(Mapping[str, Any]):
-    """A host's variables, in which a variable that depends on facts is missing until they are gathered.
+    """A view of a host's variables that raises KeyError for a variable whose template cannot be rendered yet.
 
-    Reading such a variable raises an error since ansible-core 2.19. Earlier versions return its unrendered template.
+    Such a template typically needs facts that have not been gathered. Since ansible-core 2.19, reading it raises
+    AnsibleError, which this class converts. Earlier versions return the unrendered template.
     """
 
     def __init__(self, variables: Mapping[str, Any]) -> None:

@@ -36,7 +36,7 @@ def ask(display: Any, question: str) -> str | None:
     if unattended(os.environ):
         return None
     try:
-        # In a worker, this call is forwarded to the main process, which owns the terminal.
+        # Ansible forwards this call from a worker process to its main process, which owns the terminal.
         answer = display.prompt_until(question)
     except AnsiblePromptNoninteractive:
         return None

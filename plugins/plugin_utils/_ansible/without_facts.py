@@ -39,7 +39,7 @@ class _AnsibleFacts:
 
 
 def of_hosts(hostvars: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Return `hostvars` without foreign facts, which are those that do not start with ansible_."""
+    """Return `hostvars` without the host facts whose names do not start with ansible_."""
     if not isinstance(hostvars, HostVars):
         return hostvars
     without: Mapping[str, Any] = of_manager(hostvars._variable_manager)._hostvars
@@ -47,13 +47,16 @@ def of_hosts(hostvars: Mapping[str, Any]) -> Mapping[str, Any]:
 
 
 def of_manager(manager: Any, stand_in: Mapping[str, Any] = MappingProxyType({})) -> Any:
-    """Return a copy of a VariableManager without foreign facts. `stand_in` holds defaults for missing facts."""
-    # copy.copy() would lose the attributes that __getstate__ omits.
+    """Return a copy of a VariableManager that hides the host facts whose names do not start with ansible_.
+
+    `stand_in` holds defaults for missing facts.
+    """
+    # Copy the attributes by hand, because copy.copy() would lose those that VariableManager.__getstate__ omits.
     other = object.__new__(type(manager))
     other.__dict__.update(manager.__dict__)
     other._fact_cache = _AnsibleFacts(manager._fact_cache, stand_in)
     if manager._hostvars is not None:
-        # The constructor registers the new HostVars with the manager.
+        # The result can be discarded: the HostVars constructor stores the new object in `other._hostvars`.
         HostVars(manager._inventory, other, manager._loader)
     return other
 
@@ -67,7 +70,7 @@ def as_written(manager: Any) -> Any:
 
 
 def of_task(variables: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a task's variables, including its hostvars, without foreign facts.
+    """Return a task's variables, including its hostvars, without the facts that do not start with ansible_.
 
     Variables from the play, the task or the command line are kept, since they take precedence over facts.
     """
@@ -93,7 +96,10 @@ def of_task(variables: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def foreign(hostvars: Mapping[str, Any], host: str) -> list[str]:
-    """Return the names of the host's facts that this module hides. `hostvars` may be filtered or unfiltered."""
+    """Return the names of the host's facts that this module hides, which are those without the prefix ansible_.
+
+    `hostvars` may be Ansible's original or the result of of_hosts().
+    """
     if not isinstance(hostvars, HostVars):
         return []
     cache = hostvars._variable_manager._fact_cache
@@ -103,7 +109,8 @@ def foreign(hostvars: Mapping[str, Any], host: str) -> list[str]:
 
 def _facts(cache: Any, host: str) -> Mapping[str, Any]:
     try:
-        # A mapping up to ansible-core 2.18; later the cache plugin itself, whose get() takes no default.
+        # Up to ansible-core 2.18 the fact cache is a mapping. From 2.19 on it is the cache plugin itself, whose get()
+        # takes no default and raises KeyError.
         found = cache[host] if isinstance(cache, Mapping) else cache.get(host)
     except KeyError:
         found = {}

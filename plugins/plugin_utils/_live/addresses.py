@@ -26,7 +26,8 @@ def addresses(variables: Mapping[str, Any]) -> set[str]:
 def for_clients(variables: Mapping[str, Any], host: str) -> str:
     """Return the address at which clients reach the host's API server, with brackets if it is IPv6."""
     keys = ("access_ip", "ip", "access_ip6", "ip6", "ansible_host")
-    # Before ansible-core 2.19, a value that needs missing facts is its unrendered template.
+    # Skip values that contain "{": before ansible-core 2.19, a template that needs missing facts is returned
+    # unrendered.
     given = (str(variables[key]) for key in keys if variables.get(key))
     address = next((each for each in given if "{" not in each), host)
     return f"[{address}]" if ":" in address else address

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A live cluster: its inventory and the typed state that its hosts report.
+"""A live cluster: its inventory, and the state that the cluster_probe module reports from its hosts.
 
-Each part is parsed once, on first use, and shared by the checks and the planner.
+Each section of the probe results is parsed once, on first use, and shared by the checks and the planner.
 """
 
 from __future__ import annotations
@@ -94,7 +94,10 @@ class Cluster:
         return addresses(self.hosts[host].variables)
 
     def from_api(self, what: str) -> Any:
-        """Return the API data named `what` from the first control plane host that has it, or None."""
+        """Return the Kubernetes API data under the key `what` (such as "nodes"), or None if no host could read it.
+
+        The data comes from the probe result of the first control plane host that has it.
+        """
         parts = (self.part(host, "kubernetes") or {} for host in self.control_plane)
         return next((part[what] for part in parts if part.get(what) is not None), None)
 
@@ -132,7 +135,7 @@ class Cluster:
 
     @cached_property
     def stored_versions(self) -> list[str]:
-        """The Kubernetes versions of kubeadm's objects in etcd. Empty if no API server reported them."""
+        """The Kubernetes versions recorded in the objects that kubeadm stores in the cluster, or [] if unknown."""
         parts = (self.part(host, "stored_versions") for host in self.control_plane)
         return next(filter(None, parts), [])
 
@@ -144,7 +147,7 @@ class Cluster:
 
     @cached_property
     def etcd_servers(self) -> list[list[str]]:
-        """The URLs in --etcd-servers of each API server, unless the probe truncated them."""
+        """The list of URLs in each API server's --etcd-servers. A list that the probe truncated is left out."""
         parts = (self.part(host, "settings") for host in self.control_plane)
         return [
             row["value"].split(",")

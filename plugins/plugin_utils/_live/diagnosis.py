@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Diagnose the state of a cluster. Every playbook uses diagnose(), so their advice cannot conflict."""
+"""Diagnose a cluster: which hosts are lost or damaged, and what to do next.
+
+All playbooks get their diagnosis from diagnose(), so that they never give conflicting advice.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +32,7 @@ class State(Enum):
 
 
 class Backup(Enum):
-    """The quality of the best snapshot on the control node."""
+    """Whether the control node has an etcd snapshot, and whether the best one includes the cluster's keys."""
 
     NONE = auto()
     WITHOUT_KEYS = auto()
@@ -43,10 +46,10 @@ class Action(Enum):
     START_HOSTS = auto()
     SEPARATE_CLUSTERS = auto()
     START_API = auto()
-    # Performed by plan and apply.
+    # The user carries out the next two actions with the playbooks plan and apply.
     REINSTALL = auto()
     RECOVER_MEMBERS = auto()
-    # Performed by restore.
+    # The user carries out the next three actions with the playbook restore.
     RESTORE_KEYS = auto()
     REPLACE_KEYS = auto()
     RESTORE_DATA = auto()
@@ -58,7 +61,10 @@ class Action(Enum):
 
 
 class Known(NamedTuple):
-    """The hosts that the cluster is known to have had. A host in none of the three lists is new, not lost."""
+    """What earlier runs recorded about the cluster: its hosts by role, its best backup and any unfinished change.
+
+    A blank host counts as lost only if it is in one of the three host lists. Otherwise it is a new host.
+    """
 
     control_plane: Collection[str] = ()
     members: Collection[str] = ()
@@ -71,7 +77,7 @@ class Diagnosis(NamedTuple):
     action: Action
     states: Mapping[str, State]
     survivors: Sequence[str] = ()
-    # Whether deploy, maintain and other changes must wait for the action.
+    # True if deploy, maintain and other playbooks that change the cluster must not run until `action` is done.
     blocks: bool = False
 
     def hosts(self, *states: State) -> list[str]:
@@ -103,7 +109,8 @@ def diagnose(hosts: Hosts, known: Known) -> Diagnosis:
     down = found.hosts(State.DOWN)
     if needed is Action.NONE:
         return found._replace(action=Action.START_HOSTS if down else known.unfinished)
-    # A host that is down may have the newest data, and Kubespray needs the facts of all hosts.
+    # In these cases the hosts that are down must be started before the recovery: one of them may have the newest etcd
+    # data, and Kubespray needs the facts of all hosts.
     waits = down and (
         found.lost or needed is Action.SEPARATE_CLUSTERS or {*down} & {*hosts.members}
     )
@@ -111,9 +118,10 @@ def diagnose(hosts: Hosts, known: Known) -> Diagnosis:
 
 
 def _exists(hosts: Hosts, remembered: bool) -> bool:
-    """Return whether a cluster exists.
+    """Return whether the hosts form a cluster that was fully installed at some point.
 
-    This is false during a first deployment, even if a record or a used worker is left from an earlier cluster.
+    `remembered` is true if the control node has a record or a backup of a cluster. The result is false during a first
+    deployment, even if such a record or a joined worker is left from an earlier cluster.
     """
     if hosts.having("recovering"):
         return True
@@ -161,7 +169,8 @@ def _state(host: str, found: Installed | None, hosts: Hosts, known: Known) -> St
     serves = host in hosts.control_plane and host in known.control_plane
     stores = serves if hosts.by_kubeadm else host in hosts.members and host in known.members
     if serves:
-        # A host that only lacks a static pod manifest counts as installed: a separate finding has the fix for that.
+        # Count a control plane host as installed even if it lacks a static pod manifest, as long as kubeadm has run and
+        # its keys exist. A separate check reports the missing manifest.
         installed = found.control_plane or (found.kubeadm_ran and "sa.key" in found.key_files)
     else:
         installed = (
@@ -183,7 +192,8 @@ def _recovery(hosts: Hosts, found: Diagnosis, backup: Backup) -> Action:
     has_keys = any(host in found.states and host not in lost for host in hosts.control_plane)
     if found.hosts(State.FOREIGN):
         return Action.SEPARATE_CLUSTERS
-    # During a rebuild with kubeadm, the first member holds an empty cluster.
+    # Test whether etcd's data is gone. If kubeadm manages etcd and the control plane has lost its keys, a member with
+    # data does not count: in such a rebuild, the first member holds a new, empty cluster.
     if (empty or {*lost} & {*hosts.members}) and (
         not found.survivors or (hosts.by_kubeadm and not has_keys)
     ):

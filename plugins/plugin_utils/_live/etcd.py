@@ -19,7 +19,8 @@ from .._text.outside import is_word
 from .addresses import hosts_of
 from .shape import fits
 
-# etcdctl reports this error for a healthy, responding member while any member has an active alarm.
+# The prefix of an etcdctl health error that does not mean that the member is down: etcdctl reports it for healthy
+# members too while any member has an active alarm.
 _ONLY_ALARM = "Active Alarm(s)"
 
 
@@ -92,7 +93,7 @@ class EtcdState:
     members: Mapping[str, Member] | None
     # Host -> member ID.
     member_of: Mapping[str, str]
-    # Member address -> (host, error) for each host that could not reach it.
+    # Maps a member's address to (host, error) for each host whose health check of that address failed.
     errors: Mapping[str, list[tuple[str, str]]]
     # The addresses of the members that passed a health check from some host.
     reachable: frozenset[str]
@@ -130,7 +131,7 @@ class EtcdState:
 
     @property
     def quorum_summary(self) -> str:
-        """A sentence on how many members respond and how many more may fail. Kubespray's own check ignores this."""
+        """A sentence on how many etcd members respond, and how many more may fail before quorum is lost."""
         if self.members is None:
             return "The number of responding members is unknown."
         count = len(self.members)

@@ -40,7 +40,7 @@ class Installed(NamedTuple):
     missing_files: Sequence[Mapping[str, str]] = ()
     ca_keys: Mapping[str, Sequence[str]] = MappingProxyType({})
     service_account_key: str = ""
-    # The remaining fields are set only with the option read_data.
+    # The restore_probe module returns the remaining fields only if its option read_data is set.
     encrypted_sample: Mapping[str, str] | None = None
     data_version: str = ""
     kubelet_version: str = ""
@@ -51,9 +51,10 @@ class Installed(NamedTuple):
         return self.etcd_data and not self.etcd_damaged
 
     def has_other_ca(self, kind: str, other: Installed) -> bool:
-        """Return whether the two hosts have different CAs of this kind. False if either has none.
+        """Return whether this host and `other` have different CAs of `kind` ("etcd" or "kubernetes").
 
-        Stored results of release 0.3.0 have only file digests, so those are the fallback.
+        False if either host has none. The CAs' keys are compared if both results have them. Results stored by release
+        0.3.0 do not, so the digests of the CA files are compared instead.
         """
         if self.ca_keys.get(kind) and other.ca_keys.get(kind):
             return not same_ca(self.ca_keys[kind], other.ca_keys[kind])
@@ -117,7 +118,7 @@ class Hosts:
         return [*dict.fromkeys([*self.control_plane, *self.members])]
 
     def having(self, part: str, hosts: Iterable[str] | None = None) -> list[str]:
-        """Return the inspected hosts on which the Installed attribute `part` is true."""
+        """Return the hosts, of `hosts` or else of all probed ones, whose Installed attribute named `part` is true."""
         among = self.found if hosts is None else hosts
         return [host for host in among if (each := self.found.get(host)) and getattr(each, part)]
 
@@ -128,7 +129,7 @@ class Hosts:
 
     @property
     def established(self) -> list[str]:
-        """The hosts whose state proves that kubeadm init has finished. Before that, there is no cluster to lose."""
+        """The hosts whose state proves that kubeadm init has finished. If there are none, no cluster exists yet."""
         first = self.control_plane[:1]
         return [
             host

@@ -15,25 +15,29 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class Maybe:
-    """A shape that also accepts None."""
+    """A shape for fits() that accepts None as well as any value that matches `shape`."""
 
     shape: object
 
 
 class Added(Maybe):
-    """Like Maybe, and the key may be missing: stored batch results of release 0.1.0 lack it."""
+    """Like Maybe, but the dictionary key may also be absent, because results stored by release 0.1.0 lack it."""
 
 
 _MAX_ITEMS = 20000
 _MAX_NUMBER = 2**63
 _MAX_TEXT = 1000
 
-# The settings part of cluster_probe, which is validated where it is read.
+# The shape of the "settings" section of a cluster_probe result. Code that reads that section must validate it with
+# fits() first.
 SETTINGS = [{"place": str, "name": str, "value": str}]
 
 
 def fits(value: object, shape: object) -> bool:
-    """Return whether the value matches the shape, within the size limits."""
+    """Return whether `value` matches `shape` and stays within the size limits.
+
+    A shape is str, int, bool, a Maybe, a list of one shape such as [str], or a dict of shapes such as {"name": str}.
+    """
     if isinstance(shape, Maybe):
         return value is None or fits(value, shape.shape)
     if isinstance(shape, dict):

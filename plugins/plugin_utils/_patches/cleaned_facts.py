@@ -39,14 +39,21 @@ _HOOKS = {
 
 
 class Facts(dict[str, Any]):
-    """A host's facts with their cached conversions, valid as long as `source` and `plugins` are unchanged."""
+    """A host's facts, with the two forms that Ansible derives from them computed only once.
+
+    An instance may be reused as long as `source` (the fact cache's entry) and `plugins` (the directories of connection
+    plugins) are unchanged.
+    """
 
     def __init__(self, facts: dict[str, Any], source: Any, plugins: list[str]) -> None:
         super().__init__(facts)
         self.source, self.plugins = source, plugins
 
     def __ior__(self, more: Any) -> Any:  # type: ignore[misc] # a dict gives itself
-        """Return a merged copy, because Ansible updates the facts from its cache in place before it stores them."""
+        """Make `facts |= more` return a new dict and leave this object unchanged.
+
+        Ansible merges new facts in this way, and a change in place would make the cached properties stale.
+        """
         changed = dict(self)
         changed |= more
         return changed
@@ -95,7 +102,10 @@ def enable(variables: manager.VariableManager) -> None:
 
 
 def unchanging(facts: dict[str, Any]) -> dict[str, Any]:
-    """Wrap facts that never change in this process, so that they too are converted only once if the patch is on."""
+    """Wrap constant facts so that Ansible converts them to variables only once.
+
+    The caller must not change the facts afterwards. Unless enable() has patched Ansible, they are returned unwrapped.
+    """
     if manager.clean_facts is not _cleaned:
         return facts
     plugins = list(connection_loader._extra_dirs)
@@ -115,7 +125,8 @@ def _decoded(cache: Any) -> Any:
             facts = kept.get(key)
             if facts is None or facts.source != text or facts.plugins != plugins:
                 facts = Facts(self._decode(stored), text, plugins)
-                # Cache only in the main process, so that a worker that reads many hosts does not grow.
+                # Keep the result only in Ansible's main process. A forked worker that reads the facts of many hosts
+                # would otherwise use more and more memory.
                 if os.getpid() == process:
                     kept[key] = facts
             return facts
@@ -124,16 +135,17 @@ def _decoded(cache: Any) -> Any:
 
 
 def _kept(cache: FactCache) -> FactCache:
-    """Return a replacement for the cache whose get() returns MarkedFacts.
+    """Return a replacement for Ansible's fact cache whose get() reuses one MarkedFacts object per host.
 
-    This is safe because Ansible modifies only the facts that it reads by indexing.
+    Sharing that object is safe: when Ansible modifies facts, it reads them with cache[host] and not with get().
     """
 
     class KeptFacts(FactCache):
         def __init__(self) -> None:
             self._plugin = cache._plugin
             self.process = os.getpid()
-            # One list per host: if the facts change during a conversion, its result lands in a discarded list.
+            # Each host's converted facts, in a list of at most one item. __setitem__ discards the list, so a conversion
+            # that is still running when the facts change cannot store a stale result.
             self.boxes: dict[str, list[MarkedFacts]] = {}
 
         def get(self, key: str, default: Any = None) -> Any:
@@ -142,13 +154,15 @@ def _kept(cache: FactCache) -> FactCache:
                 source = self[key]
             except KeyError:
                 return default
-            # The reserved fact names depend on the connection plugins.
+            # Which fact names Ansible removes as reserved depends on the connection plugins, so a cached result is
+            # valid only for the same plugin directories.
             plugins = list(connection_loader._extra_dirs)
             for facts in box:
                 if facts.source is source and facts.plugins == plugins:
                     return facts
             facts = MarkedFacts(source, plugins)
-            # Cache only in the main process, so that a worker that reads many hosts does not grow.
+            # Keep the result only in Ansible's main process. A forked worker that reads the facts of many hosts would
+            # otherwise use more and more memory.
             if os.getpid() == self.process:
                 box[:] = [facts]
             return facts

@@ -40,7 +40,7 @@ _FILE = re.compile(r"__jinja2_([0-9a-f]{64})\.cache")
 
 # The in-memory cache, which forked workers inherit.
 _codes: dict[str, CodeType] = {}
-# The directory's modification time at the last scan.
+# The modification time of Ansible's temporary directory when take_in() last scanned it for compiled templates.
 _seen = 0
 
 
@@ -61,8 +61,8 @@ def kept(environment: Environment, key: str) -> CodeType | None:
     """Return the cached code for `key`, or None."""
     if key not in _codes:
         bucket = Bucket(environment, key, key)
-        # If the cache cannot be read or written, each process compiles for itself. Suppress every error, because
-        # Ansible would take it to mean that the string is not a template.
+        # Ignore every error in reading the cache file; the caller then compiles the template itself. If an exception
+        # escaped, Ansible would conclude that the string is not a template.
         with suppress(Exception):
             FileSystemBytecodeCache(C.DEFAULT_LOCAL_TMP).load_bytecode(bucket)
         if bucket.code is not None:
@@ -84,11 +84,13 @@ def key_of(environment: Environment, source: str, *more: Any) -> str:
         type(environment).__module__,
         type(environment).__qualname__,
         tuple(getattr(environment, option) for option in _OPTIONS),
-        # Use the name, because in native mode each environment has a new finalize function.
+        # Identify the finalize function by its name and not by the object, because with native Jinja2 types each
+        # environment has a new one.
         getattr(finalize, "__module__", None),
         getattr(finalize, "__qualname__", finalize),
         tuple(sorted(environment.extensions)),
-        # A role may override a filter or test with one that takes different arguments.
+        # Include the plugin directories, because a role may override a filter or test with one that takes different
+        # arguments.
         tuple(tuple(loader._extra_dirs) for loader in (filter_loader, test_loader)),
         *more,
     )

@@ -20,12 +20,15 @@ from ansible.executor import module_common
 
 from . import known_hooks
 
-# The names of the AnsiballZ wrapper source: in ansible-core 2.19 and later, and in earlier versions.
+# The attribute of module_common that holds the source of Ansible's module wrapper (AnsiballZ). The first name is for
+# ansible-core 2.19 and later, the second for earlier versions.
 _WRAPPERS = ("_ANSIBALLZ_CODE", "ACTIVE_ANSIBALLZ_TEMPLATE")
-# Insert after this line, when the SSH user's directory is no longer on sys.path: root must not import from there.
+# The line of Ansible's module wrapper after which _ADDED is inserted. By then the SSH user's directory is no longer on
+# sys.path, so the added imports, which may run as root, cannot load that user's files.
 _UNPACKED = "\n        sys.path.insert(0, modlib_path)\n"
-# Every module keeps module_utils.basic until it exits, so gc.freeze saves scanning it. The module's own objects are
-# collected as usual. PyPy, which Kubespray installs on Flatcar, has no gc.freeze.
+# Code to insert into Ansible's module wrapper. It makes zipimport reuse its last compilation, and exempts
+# module_utils.basic, which lives until the module exits, from garbage collection (gc.freeze). The module's own objects
+# are collected as usual. PyPy, which Kubespray installs on Flatcar, has no gc.freeze.
 _ADDED = """\
         import functools, gc, zipimport  # from the callback k8n.cluster.compiled_modules
         if hasattr(zipimport, '_compile_source'):
@@ -51,7 +54,10 @@ def enable() -> None:
 
 
 def _load_json_profiles() -> None:
-    """Preload the JSON profiles for module arguments and results, which since 2.19 every worker would import."""
+    """Import Ansible's JSON serializers for module arguments and results once, in the main process.
+
+    Otherwise, from ansible-core 2.19 on, every forked worker imports them again.
+    """
     with suppress(ImportError):
         for way in ("c2m", "m2c"):
             import_module(f"ansible.module_utils._internal._json._profiles._module_legacy_{way}")

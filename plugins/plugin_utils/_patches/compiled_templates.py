@@ -38,7 +38,8 @@ def enable() -> None:
     # A patch is the only way. Jinja2 caches only templates from a loader, and a collection cannot provide a Jinja2
     # extension, because Ansible creates its first environment before it can find collections.
     AnsibleEnvironment.compile = compile_once
-    # Like a plain str, the string and its source position are immutable, so they need no copy.
+    # Make deepcopy return an AnsibleUnicode itself. The string and its source position are immutable, so a copy would
+    # only cost time.
     AnsibleUnicode.__deepcopy__ = lambda self, memo: self
     nested_variables.enable()
 

@@ -38,7 +38,8 @@ _HOOKS = {
     "ansible.plugins.loader:Jinja2Loader._clear_caches": "self",
 }
 _ANSIBLE_UTILS = re.compile(r"ansible\.utils\.\w+")
-# The preloaded plugins, and the pure Python modules through which they use optional libraries.
+# Name prefixes of the Python modules that _unload() may remove from sys.modules: the preloaded plugins, and the pure
+# Python modules through which they use optional libraries.
 _RELOADABLE = (
     "ansible.plugins.filter.",
     "ansible.plugins.test.",
@@ -59,13 +60,13 @@ _watched: dict[str, int | None] = {}
 
 
 def enable() -> None:
-    """Cache searches in this process and in those that it forks from now on."""
+    """Cache the searches for filter and test plugins, in this process and in those that it forks from now on."""
     if not _found and known_hooks.are_known("loaded_filters", _HOOKS):
         _found.extend((_Found(filter_loader, FILTERS), _Found(test_loader, TESTS)))
 
 
 def take_in() -> None:
-    """Preload for the workers of the next task."""
+    """Load the filter and test plugins used so far into the main process, so that new workers inherit them."""
     if not _found:
         return
     if any(_modified(path) != time for path, time in _watched.items()):
@@ -94,7 +95,7 @@ def _unload() -> None:
         found.forget()
     for name in _imported:
         sys.modules.pop(name, None)
-        # `from package import module` would still find it.
+        # Also remove the module from its parent package, or `from package import module` would still find it.
         package, _dot, module = name.rpartition(".")
         with suppress(KeyError, AttributeError):
             delattr(sys.modules[package], module)
@@ -103,7 +104,10 @@ def _unload() -> None:
 
 
 class _Found:
-    """Caches the search results of one plugin loader. Workers record the names that they use in a directory."""
+    """Caches the search results of one of Ansible's plugin loaders (filters or tests).
+
+    A worker creates an empty file for each plugin name that it uses, so that the main process knows what to preload.
+    """
 
     def __init__(self, loader: Any, jinja_names: Container[str]) -> None:
         self._loader = loader
@@ -115,7 +119,8 @@ class _Found:
         loader.get_with_context = self._get
 
     def take_in(self) -> None:
-        # Any search imports all plugins outside collections, including the user's.
+        # Do not preload if the user or a role has plugin files in these directories. Any search would import them all
+        # into the main process, and they may have import-time state.
         directories = (*self._loader._extra_dirs, *(self._loader.config or ()))
         if any(any(Path(each).expanduser().rglob("*.py")) for each in directories):
             self.forget()
@@ -124,7 +129,7 @@ class _Found:
         next(self._loader.all(), None)
         with suppress(OSError):
             for name in os.listdir(self._folder):
-                # The task that uses the name searches again, and reports the error.
+                # Ignore a plugin that fails to load here: the task that uses it will try again and report the error.
                 with suppress(Exception):
                     self._get(name)
 
@@ -135,18 +140,19 @@ class _Found:
             self._loader._clear_caches()
 
     def _get(self, name: str, *named: Any, **options: Any) -> Any:
-        # Other short names, such as json_query, can redirect to any collection.
+        # Cache only Jinja2's own names and those of ansible.utils. Other short names, such as json_query, can redirect
+        # to any collection.
         if named or options or not (name in self._jinja_names or _ANSIBLE_UTILS.fullmatch(name)):
             return self._search(name, *named, **options)
-        # A role may bring another plugin of the same name.
+        # The key includes the plugin directories, because a role may add another plugin of the same name.
         key = (name, *self._loader._extra_dirs)
         if key not in self._answers:
             answer = self._search(name)
-            # A later task may install what the collection lacks now.
+            # Do not cache a failed search in a collection, because a later task may install the missing plugin.
             if answer.object is None and "." in name:
                 return answer
             self._answers[key] = answer
-            # If the disk is full, each worker searches for itself.
+            # Record the name for preloading. If that fails, as on a full disk, each worker just repeats the search.
             with suppress(OSError):
                 self._folder.mkdir(exist_ok=True)
                 (self._folder / name).touch()

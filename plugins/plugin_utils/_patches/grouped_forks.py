@@ -35,18 +35,22 @@ _HOOKS = {
     "ansible.plugins.strategy:StrategyBase._wait_on_pending_results": "self iterator",
     "ansible.executor.process.worker:WorkerProcess.start": "self",
 }
-# Attributes that these functions must still use. If Ansible waited in another way, a held worker would never start.
+# For each Ansible function, the attribute names that its code must contain for this patch to be enabled. If Ansible
+# queued or awaited tasks in another way, a worker whose fork this patch defers would never start.
 _USES = {
     _QUEUE: {"_workers", "_cur_worker", "_pending_results", "throttle", "is_alive", "start"},
     f"{_LINEAR}:StrategyModule.run": {"_queue_task", "_wait_on_pending_results"},
 }
-# The isinstance checks that Ansible makes on the values of nearly every task.
+# The (type, abstract base class) pairs that Ansible tests with isinstance in nearly every task. _fork() tests them once
+# in advance, so that the workers inherit the cached answers.
 _KINDS = tuple(product((bool, dict, list, set, str), (Iterator, Mapping, MappingView, Sequence)))
 
 _enabled = False
-# The list that receives the next worker that Ansible starts, or None if that worker is forked at once.
+# While this is a list, WorkerProcess.start() appends the worker to it instead of forking. While it is None, workers are
+# forked at once.
 _group: list[WorkerProcess] | None = None
-# The held workers of each play, which have a slot but no process yet. They are dropped if an error ends the play.
+# For each play's strategy, the workers that occupy a slot but have not been forked yet. The keys are weak, so these
+# workers are dropped if an error ends the play.
 _held: WeakKeyDictionary[StrategyBase, list[WorkerProcess]] = WeakKeyDictionary()
 _waiting = False
 
@@ -60,7 +64,7 @@ def enable() -> None:
     StrategyBase._queue_task = _holding(StrategyBase._queue_task)
     StrategyBase._wait_on_pending_results = _forking(StrategyBase._wait_on_pending_results)
     WorkerProcess.start = _unless_held(WorkerProcess.start)
-    # Freeze only in the child; the main process would otherwise keep its garbage for the whole run.
+    # Call gc.freeze only in each forked worker. In the main process, it would keep garbage alive for the whole run.
     os.register_at_fork(after_in_child=gc.freeze)
 
 
@@ -68,11 +72,13 @@ def _holding(queue_task: Callable[..., None]) -> Callable[..., None]:
     def hold(self: Any, host: Any, task: Any, task_vars: Any, play_context: Any) -> None:
         global _group
         may_hold = _may_hold(self, task)
-        # Fork first; otherwise Ansible would search for a free slot and mistake a held worker's slot for one.
+        # Fork the deferred workers now. Otherwise Ansible, searching for a free worker slot, would take one of theirs,
+        # because their processes are not alive yet.
         if not (may_hold and _next_is_free(self)):
             _fork(self)
         held = _held.setdefault(self, [])
-        # A running worker's result could change hostvars or the inventory before a held worker is forked.
+        # Defer the fork only if no worker is running. A running worker's result could change hostvars or the inventory
+        # before the deferred worker is forked.
         _group = held if may_hold and self._pending_results == len(held) else None
         try:
             queue_task(self, host, task, task_vars, play_context)
@@ -107,11 +113,12 @@ def _forking(wait: Callable[..., Any]) -> Callable[..., Any]:
 
 def _may_hold(strategy: Any, task: Any) -> bool:
     return type(strategy).__module__ == _LINEAR and not (
-        # With throttle, Ansible does not always use the next slot.
+        # Do not defer forks for a throttled task, because Ansible then does not always use the next worker slot.
         task.throttle
-        # The debugger reruns a task while Ansible is waiting for results.
+        # Do not defer forks while Ansible waits for results, which is when its debugger reruns a task.
         or _waiting
-        # Includes from a loop run in the order in which the hosts finish, so the first host must keep its head start.
+        # Do not defer forks for an include with a loop. The included files run in the order in which the hosts finish,
+        # and forking the hosts closer together could change that order.
         or (isinstance(task, TaskInclude) and (task.loop or task.loop_with))
     )
 
@@ -122,8 +129,9 @@ def _next_is_free(strategy: Any) -> bool:
 
 
 def _fork(strategy: Any) -> None:
-    # Warm the ABC caches. The first negative check visits every subclass, whose pages each worker would copy. An import
-    # can clear these caches.
+    # Fill the caches of the abstract base classes before forking. The first negative issubclass check visits every
+    # subclass, and would make each worker copy those memory pages. This is repeated because an import can clear the
+    # caches.
     for kind, abstract in _KINDS:
         issubclass(kind, abstract)
     for worker in _held.pop(strategy, ()):

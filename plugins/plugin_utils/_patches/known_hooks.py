@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Check that the Ansible internals that a speed-up patches have not changed."""
+"""Check that the private Ansible functions that our performance callbacks patch are still as expected."""
 
 from __future__ import annotations
 

@@ -31,7 +31,10 @@ _PURE = frozenset({
 
 @dataclass
 class _Reading:
-    """The values cached in one reading. `impure_uses` counts uses of anything that may vary, such as a lookup."""
+    """The variable values cached during one evaluation of a task's arguments, of conditions or of a variable.
+
+    `impure_uses` counts the uses of anything whose result may vary, such as a lookup.
+    """
 
     variables: object
     values: dict[str, Any] = field(default_factory=dict)
@@ -62,7 +65,7 @@ def enable() -> None:
 
 
 def _read(variables: object, evaluate: Callable[..., Any], *given: Any) -> Any:
-    """Call `evaluate` as a new reading, or as part of the current one."""
+    """Call `evaluate` with a cache of variable values: the active _Reading, or else a new one for this call."""
     token = _reading.set(_reading.get() or _Reading(variables))
     try:
         return evaluate(*given)
@@ -79,7 +82,8 @@ def _once(evaluate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
         if name == "vars":
             # Stop caching: through `vars`, a template can modify the variables.
             reading.variables = None
-        # hostvars and some lookups use a different set of variables with the same names.
+        # Use the cache only for the set of variables that it was made for. hostvars and some lookups evaluate other
+        # sets that have the same names.
         is_same = variables is reading.variables and name not in of_template
         if is_same and name in reading.values:
             return _copy(reading.values[name])
@@ -88,7 +92,8 @@ def _once(evaluate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
         if name not in variables and name not in of_template:
             if name == "lookup":
                 return partial(_look_up, reading, value)
-            # The name is a global function, such as query() or now().
+            # The name is not a variable but a Jinja2 global such as query() or now(), whose result may vary. Counting
+            # it keeps the variable that uses it out of the cache.
             reading.impure_uses += 1
         elif is_same and reading.impure_uses == before:
             with suppress(TypeError):
@@ -99,9 +104,10 @@ def _once(evaluate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
 
 
 def _look_up(reading: _Reading, lookup: Callable[..., Any], /, *given: Any, **options: Any) -> Any:
-    """Call a lookup and mark the value as uncacheable.
+    """Call a lookup, and keep the variable whose template calls it out of the cache.
 
-    The exception is lookup('vars', ...), which `downloads` uses: it is as cacheable as the variable that it reads.
+    The exception is lookup('vars', ...), which Kubespray's `downloads` uses: it is as cacheable as the variable that it
+    reads.
     """
     if given[:1] != ("vars",):
         reading.impure_uses += 1

@@ -38,8 +38,8 @@ _HOOKS = {
     "ansible.module_utils._internal._datatag:_AnsibleTaggedStr.__reduce__": "self",
     "ansible.module_utils._internal._stack:caller_frame": "",
 }
-# Wrap lazily only from this many variables. Smaller mappings are cheap, and may be a template's own locals, which
-# change while it runs.
+# The minimum size of a mapping of variables for it to be wrapped in _LazyVariables. Smaller mappings are cheap to
+# process at once, and may be a template's local variables, which change while it runs.
 _MANY = 200
 
 _enabled = False
@@ -64,11 +64,11 @@ def enable() -> None:
     layers = _jinja_bits._flatten_and_lazify_vars
     _jinja_bits._flatten_and_lazify_vars = _with_lazy_variables(layers, _lazy_containers)
     _stack.caller_frame = _caller_frame
-    # Like a plain str, a tagged string is immutable, so it needs no copy.
+    # Make deepcopy return a tagged string itself. It is immutable, so a copy would only cost time.
     _AnsibleTaggedStr.__deepcopy__ = lambda self, memo: self
     if not hasattr(_engine.TemplateEngine, "__deepcopy__"):
-        # A lazily templated list references its engine, which references all variables. They do not change while a
-        # filter works on a copy of the list, so a shallow copy of the engine is enough.
+        # Make deepcopy of a TemplateEngine shallow. When a filter deep-copies a lazily templated list, it would
+        # otherwise copy the list's engine and thereby all variables, which do not change while the filter runs.
         _engine.TemplateEngine.__deepcopy__ = lambda self, memo: copy.copy(self)
 
 
@@ -92,8 +92,8 @@ def _templates_once(compile_: Callable[..., Any], context: Any) -> Callable[...,
         text = _expression.get() if isinstance(source, nodes.Template) else source
         if named or options or text is None or self._debuggable_template_source:
             return compile_(self, source, *named, **options)
-        # Always safe to cache: this engine has no optimizer and its finalize needs a context, so compiling evaluates
-        # nothing.
+        # The compiled code can always be cached, because this engine evaluates nothing at compile time: it has no
+        # optimizer, and its finalize function needs a runtime context.
         key = _key(self, text, context, is_expression=text is not source)
         code = kept(self, key)
         if code is None:
@@ -125,14 +125,17 @@ def _key(environment: Environment, text: str, context: Any, *, is_expression: bo
 
 
 class _LazyVariables(Mapping[str, Any]):
-    """The variables for one template, each wrapped only when the template reads it.
+    """A template's variables, each of which is prepared for templating only when the template reads it.
 
-    Touching all variables makes a forked worker copy every memory page that holds one, which costs more than a skipped
-    task.
+    Preparing all of them makes a forked worker copy every memory page that holds one, which takes longer than
+    everything else in a skipped task.
     """
 
     def __init__(self, variables: dict[str, Any], wrapped: dict[str, Any], wrapper: Any) -> None:
-        """`wrapped` is an empty lazy dict of Ansible's, which templates any value that is stored in a `wrapper`."""
+        """`wrapped` is an empty instance of Ansible's lazy dict, and `wrapper` is Ansible's _LazyValue class.
+
+        A value that is stored in that dict as `wrapper(value)` is templated when it is read.
+        """
         self._variables, self._wrapped, self._wrapper = variables, wrapped, wrapper
 
     def __getitem__(self, name: str) -> Any:
@@ -152,10 +155,10 @@ class _LazyVariables(Mapping[str, Any]):
 
 def _with_lazy_variables(layers: Callable[..., Any], containers: Any) -> Callable[..., Any]:
     def lazy_layers(mapping: Mapping[str, Any]) -> Iterable[Mapping[str, Any]]:
-        # Already wrapped: these are the variables of a template that includes or imports another.
+        # When a template includes or imports another, its variables arrive here a second time. Do not wrap them again.
         if isinstance(mapping, _LazyVariables):
             return (mapping,)
-        # Only a plain dict, not one of Ansible's subclasses.
+        # Compare the exact class, so that Ansible's dict subclasses keep their normal handling.
         if mapping.__class__ is dict and len(mapping) >= _MANY:
             wrapped = containers._AnsibleLazyTemplateMixin._try_create({})
             return (_LazyVariables(mapping, wrapped, containers._LazyValue),)

@@ -31,11 +31,14 @@ _NAME = re.compile(r"[\w.-]+")
 _NESTED = re.compile(r"=|:(?!//)")
 
 
-# Set in the child run of `up`: the parent's command, which is the one that the user typed.
+# The name of an environment variable that the playbook up sets for the ansible-playbook processes that it starts. It
+# holds the command line that the user typed, as a JSON list.
 TYPED = "K8N_TYPED_COMMAND"
-# Set in the child runs of apply, which prints how to resume itself.
+# The name of an environment variable that marks an ansible-playbook process as one step of a playbook such as apply. A
+# step prints no resume command, because its parent does.
 STEP = "K8N_APPLY_STEP"
-# A child run has temporary inventories and passwords, so it prints the options of its parent.
+# The name of an environment variable with the parent run's inventory and credential options. A child run puts these
+# into the commands that it suggests, because its own inventory and password files are temporary.
 INHERITED = "K8N_FIX_OPTIONS"
 # The prefix of the temporary directory that holds the generated playbook of a child run.
 GENERATED = "k8n-child-"
@@ -44,7 +47,8 @@ GENERATED = "k8n-child-"
 def typed(argv: Sequence[str], environment: MutableMapping[str, str]) -> tuple[list[str], bool]:
     """Return the command that repeats this run, and whether it is a parent run's command instead of `argv`.
 
-    The variable is removed from `environment`, so that child processes do not inherit it.
+    A parent passes its command in the environment variable TYPED. That is removed from `environment`, so that processes
+    started by this run do not inherit it.
     """
     try:
         words = json.loads(environment.pop(TYPED, ""))
@@ -75,15 +79,15 @@ def only_once(argv: Sequence[str]) -> list[str]:
 
 
 def _program(program: str) -> list[str]:
-    """Return the words that start the program: just its name if PATH resolves to the same file."""
+    """Return the command words that start `program`, shortened to its bare name if PATH finds the same file."""
     name = os.path.basename(program)
     if name == "__main__.py":
-        # python -m ansible playbook
+        # Ansible was started with `python -m`, as in `python -m ansible playbook`.
         return [sys.executable, "-m", os.path.basename(os.path.dirname(program))]
     found = shutil.which(name)
     if found and os.path.realpath(found) == os.path.realpath(program):
         return [name]
-    # python FILE
+    # A file that is not executable must have been started as `python FILE`.
     runs = os.access(program, os.X_OK) or not os.path.exists(program)
     return [program] if runs else [sys.executable, program]
 
@@ -101,7 +105,7 @@ def _argument(before: str, word: str) -> str:
 
 
 def _takes_variables(option: str) -> bool:
-    """Return True for -e, a cluster such as -be, or --extra-vars and its abbreviations."""
+    """Return True if `option` is -e, combined short options that end in e (-be), or a prefix of --extra-vars."""
     if option.startswith("--"):
         return len(option) > 3 and "--extra-vars".startswith(option)
     return re.fullmatch(r"-[A-Za-z]*e", option) is not None
@@ -127,7 +131,10 @@ def _variables(value: str) -> str:
 
 
 def _pair(word: str) -> str:
-    """Hide the secret in a key=value pair. Raises ValueError for any other word, which may be part of a secret."""
+    """Return a key=value pair with its value hidden if it may be a secret.
+
+    Raises ValueError if `word` is not such a pair, because it could then be a fragment of a secret.
+    """
     name, equals, value = word.partition("=")
     if not equals or not _NAME.fullmatch(name):
         raise ValueError

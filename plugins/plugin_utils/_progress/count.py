@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-# Meta actions are handled by Ansible's strategy, and never start as tasks.
+# The names of Ansible's meta action. Callbacks get no task start event for it, so it is not counted.
 META = frozenset(("meta", "ansible.builtin.meta", "ansible.legacy.meta"))
 
 
@@ -53,11 +53,13 @@ def _block(item: Any) -> Iterator[Any]:
 def chosen(task: Any, only: list[str], skip: list[str]) -> bool:
     """Return True if --tags and --skip-tags select the task."""
     if not skip and list(only) == ["all"]:
-        # A fast path with the same result as evaluate_tags().
+        # Without tag options, only the tag "never" excludes a task, so the slower evaluate_tags() is not needed.
         return "never" not in task.tags
     try:
         return bool(task.evaluate_tags(only, skip, {}))
-    except Exception:  # the tags are templates whose variables are not known yet
+    except (
+        Exception
+    ):  # the tags are templates with still unknown variables, so assume that the task runs
         return True
 
 
@@ -77,9 +79,10 @@ class Count:
         self._started: set[str] = set()
         # The extra tasks that each play has run, by play index: dynamic includes and further `serial` batches.
         self.more: dict[int, int] = {}
-        # The expected final values of `more`.
+        # An estimate of how many extra tasks (see `more`) each play will have run when it ends, by play index.
         self.likely: Mapping[int, int] = {}
-        # The number of tasks that other runs of this operation have done so far.
+        # The number of tasks done so far by related ansible-playbook processes: this run's parent, siblings and
+        # children.
         self.others = 0
 
     def play_started(self, identity: str) -> None:

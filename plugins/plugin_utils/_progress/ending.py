@@ -5,11 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The result of up, printed after Ansible's recap.
+"""Print the result of the playbook up after Ansible's recap.
 
-up starts without the ansible.cfg that enables the progress callback. Its tasks and its child run leave their closing
-lines in a file, and the main process prints them when it exits. If the file does not exist or cannot be written, they
-print the lines themselves.
+up starts without the ansible.cfg that enables the progress callback, so nothing else would print a summary. Its tasks
+and its child run write their closing lines to a file, and Ansible's main process prints that file when it exits. If the
+file does not exist or cannot be written, they print their lines immediately.
 """
 
 from __future__ import annotations
@@ -29,31 +29,36 @@ from ansible.utils.display import Display
 from .._text.outside import printable_lines
 from . import command, journal, resume
 
-# A text and its kind, as summary.closing returns them.
+# One piece of the closing output: (text, kind). The kind is good, bad, interrupted or plain, and selects the color.
 Part = tuple[str, str]
 COLORS = {"good": C.COLOR_OK, "bad": C.COLOR_ERROR, "interrupted": C.COLOR_WARN}
-# The kind of the fallback part, which is printed only if no task adds another.
+# The kind of the default message "up did not finish.", which is printed only if no task adds a real result.
 _UNEXPLAINED = "unexplained"
-# Ansible imports action plugins in its main process, and the workers inherit this. A worker has no exit handlers.
+# The PID of Ansible's main process, or None if a worker was the first to import this module. Normally the main process
+# imports it with an action plugin. Only that process runs exit handlers, so only it can print at exit.
 _MAIN_PID = None if multiprocessing.parent_process() else os.getpid()
 
 
 def postpone() -> None:
-    """Defer closing lines until after the recap.
+    """Make this run collect its closing lines, and print them after Ansible's recap.
 
-    Only with the default callback: others may print no recap, or be parsed by a program.
+    This applies only with the default stdout callback: another one may print no recap, or its output may be parsed by a
+    program.
     """
     if _MAIN_PID and C.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default"):
         _write(journal.own(), [("\nup did not finish.", _UNEXPLAINED)])
 
 
 def is_postponed(run: Path | None) -> bool:
-    """Return True if the run with this journal file defers its closing lines."""
+    """Return True if the run whose journal file is `run` has called postpone() to print after its recap."""
     return run is not None and _read(run) is not None
 
 
 def add(parts: Sequence[Part], run: Path | None = None) -> bool:
-    """Queue parts for the end of the run with the journal `run`, by default this one. Return True on success."""
+    """Queue texts to be printed after a run's recap. Return False if the caller must print them itself.
+
+    `run` is the path of that run's journal file; the default is this run's.
+    """
     run = run or journal.own()
     before = _read(run)
     return before is not None and _write(
@@ -62,7 +67,10 @@ def add(parts: Sequence[Part], run: Path | None = None) -> bool:
 
 
 def add_failure(cause: str, message: str) -> bool:
-    """Like add(), for a failed task. Adds nothing if a failed child run has already left its fuller summary."""
+    """Queue a failed task's cause and message to be printed after the recap. Return False if that is not possible.
+
+    Nothing is added if a failed child run has already queued its own, more detailed summary.
+    """
     if any(kind == "bad" for _text, kind in _read(journal.own()) or ()):
         return True
     text = "\n".join(filter(None, (cause.strip("\n"), message)))
@@ -85,7 +93,7 @@ def _print() -> None:
         parts.append(_next_command())
     with suppress(OSError):
         for number, (text, kind) in enumerate(parts):
-            # The recap ends with an empty line.
+            # Strip the leading newlines of the first text, because Ansible's recap already ends with an empty line.
             shown = text if number else text.lstrip("\n")
             Display().display(printable_lines(shown), color=COLORS.get(kind))
 

@@ -95,7 +95,7 @@ def said(result: Mapping[str, Any], why: Sequence[str] = ()) -> tuple[str, ...]:
         if value in (None, "", []) or (key == "rc" and value == 0):
             continue
         text = _text(value).strip()
-        # A module often repeats its stderr as its msg.
+        # Skip output that an earlier text already contains: a module often repeats its stderr as its msg.
         if text and (key in _SHORT or not any(text in earlier for earlier in texts)):
             texts.append(f"{key}: {text}")
     if not texts:
@@ -141,10 +141,10 @@ def means(known: Known, columns: int) -> list[str]:
 
 
 def cause(kind: str, failure: Failure) -> str:
-    """Return the text for the summary: the first line of full(), then the explanation or else the task's output."""
+    """Describe a failure for the run's summary: its host and task, then the known cause or else the task's output."""
     known = [each for each in failure.known if not each.normal][:1]
     explained = [line for each in known for line in (each.meaning, str(each.fix))]
-    # Quoted, so that a host's output cannot pose as the command of a fix.
+    # Prefix each output line with "> ", so that text from a host cannot be mistaken for a command that we suggest.
     quoted = [f"> {line}" for line in failure.said if line]
     return "\n".join([full(kind, failure)[0], *(explained or quoted)])
 

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A run and its child runs as one operation: one log, one count, one clock and one summary."""
+"""Make a playbook run and the ansible-playbook processes that it starts look like a single run.
+
+They share one log, one task count, one elapsed time and one summary.
+"""
 
 from __future__ import annotations
 
@@ -23,14 +26,15 @@ from .state import State
 
 
 class Family:
-    """This run's link to the parent and child runs of its operation."""
+    """Exchanges the log path, start time and totals with this run's parent and child ansible-playbook processes."""
 
     def __init__(self) -> None:
         self._parent = journal.of_parent()
         self._before = Operation.read(self._parent) if self._parent else Operation()
         self._began = self._before.began or time.time()
         self.log = Path(self._before.log) if self._before.log else None
-        # The parent run of up has no progress callback yet, so its first child prints the summary.
+        # Print the summary unless a parent run will. The playbook up runs without the progress callback and so sets no
+        # start time; its first child run therefore prints the summary.
         self.prints_summary = not self._before.began and STEP not in os.environ
         self.summary_waits = self.prints_summary and ending.is_postponed(self._parent)
 

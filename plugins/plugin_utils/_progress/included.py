@@ -13,23 +13,25 @@ with containerd and flannel, and are used until the user has a recorded run.
 
 from __future__ import annotations
 
-# Counted in Kubespray's source: 79 tasks for the container engine, 12 per downloaded file and 26 per image.
+# By play name, how many tasks the play includes dynamically. Most figures are counted in Kubespray's source: 79 tasks
+# for the container engine, 12 per downloaded file and 26 per image.
 INCLUDED = {
-    # As seen in a first installation of three hosts.
+    # Plays of Kubespray's cluster playbook, counted in a first installation of three hosts.
     "Bootstrap hosts for Ansible": 6,
     "Prepare for etcd install": 439,
     "Install etcd": 74,
     "Install the control plane": 11,
     "Invoke kubeadm and install a CNI": 8,
-    # scale: 7 files and 5 images, and the certificates of etcd's clients.
+    # Plays of Kubespray's scale playbook. They download 7 files and 5 images, and handle etcd client certificates.
     "Target only workers to get kubelet installed and checking in on any new nodes(engine)": 321,
     "Target only workers to get kubelet installed and checking in on any new nodes(network)": 8,
-    # upgrade_cluster, for one batch of hosts: 10 files and 9 images; the engine, and kubeadm's upgrade.
+    # Plays of Kubespray's upgrade_cluster playbook, for one batch of hosts. They download 10 files and 9 images, and
+    # include the tasks for the container engine and for kubeadm upgrade.
     "Prepare nodes for upgrade": 360,
     "Handle upgrades to control plane components first to maintain backwards compat.": 90,
     "Finally handle worker upgrades, based on given batch size": 79,
 }
-# With skip_downloads, only the container engine's tasks remain.
+# Lower task counts that replace those in INCLUDED if skip_downloads is set: only the container engine's tasks remain.
 WITHOUT_DOWNLOADS = {
     "Prepare for etcd install": 79,
     "Target only workers to get kubelet installed and checking in on any new nodes(engine)": 107,

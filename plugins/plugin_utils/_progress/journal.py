@@ -23,16 +23,17 @@ from ansible import constants as C
 from .._text.lines import printable
 from .masking import masked
 
-# In a child run: the file of its parent's Operation.
+# The name of the environment variable that tells a child run the path of its parent's journal file, in which the two
+# exchange an Operation.
 PARENT = "K8N_PARENT_JOURNAL"
 
 
 @dataclass
 class Operation:
-    """The totals of a run and its finished child runs."""
+    """The log path, start time and totals that a playbook run shares with the ansible-playbook runs that it starts."""
 
     log: str = ""
-    # Seconds since the epoch; 0 until a progress callback has started.
+    # The start time of the outermost run, in seconds since the epoch. It is 0 until a progress callback has started.
     began: float = 0.0
     # Whether the parent run prints a summary.
     is_summarised: bool = False
@@ -41,7 +42,7 @@ class Operation:
     changed: dict[str, int] = field(default_factory=dict)
     # The cause of the first failure in a child run.
     cause: str = ""
-    # The text of cluster_summary.
+    # The description of the cluster that the action cluster_summary returned, to be printed after a successful run.
     summary: str = ""
 
     @classmethod
@@ -57,23 +58,26 @@ class Operation:
 
 
 def own() -> Path:
-    """The file that this run shares with its child runs."""
+    """Return the path of this run's journal, the file in which it exchanges an Operation with its child runs."""
     return Path(C.DEFAULT_LOCAL_TMP, "k8n-journal")
 
 
 def of_parent() -> Path | None:
-    """Return the parent run's journal, and remove its variable so that child processes do not inherit it."""
+    """Return the path of the parent run's journal file, or None if this run has no parent.
+
+    The environment variable that holds the path is removed, so that processes started by this run do not inherit it.
+    """
     return Path(name) if (name := os.environ.pop(PARENT, "")) else None
 
 
 def log(text: str) -> None:
-    """Add a message that bypasses Display to the operation's log."""
+    """Append `text` to the run's log file. Use it for messages that are not printed through Ansible's Display."""
     with suppress(OSError), open(Operation.read(own()).log, "a", encoding="utf-8") as file:
         file.write(f"{masked(text)}\n")
 
 
 def note_cause(text: str) -> None:
-    """Record the cause and fix of the next failure in this play."""
+    """Save the cause and fix of a failure that a task is about to report, for the progress callback's summary."""
     with suppress(OSError):
         own().with_suffix(".cause").write_text(
             masked(printable(text)).strip(), encoding="utf-8", errors="replace"

@@ -16,9 +16,11 @@ from .causes import access, api, components, configuration, downloads, host
 from .causes.model import Known
 from .kubeadm import refused
 
-# The command line and warnings also appear in successful runs, so they are no evidence.
+# Lines to remove before matching known causes: the task's command line and warnings. They also appear in successful
+# runs, so they could match a wrong cause.
 _NOISE = re.compile(r"^(cmd: |(std\w+: )?[ \t]*(\[WARNING|W\d{4} \d)).*", re.MULTILINE)
-# These fail before the module runs, so the task's name says nothing about the cause.
+# Errors that occur before a task's module runs. For these, explain() ignores the task's name, which says nothing about
+# the cause.
 _NOT_RUN = re.compile(
     r"undefined variable|is undefined|conditional check .* failed|connect to the host via ssh"
 )
@@ -36,10 +38,11 @@ TABLE = (
 
 
 def explain(message: str, task: str, path: str) -> tuple[Known, ...]:
-    """Every kubeadm preflight error, or else the first known cause. Empty if the cause is unknown."""
+    """Return the known causes of a failed task: every kubeadm preflight error, or else the first matching entry."""
     message = _NOISE.sub("", message)
     found = tuple(Known("", meaning, fix) for meaning, fix in refused(message))
-    # kubeadm pulls images outside the download roles.
+    # TABLE matches download errors only in Kubespray's download roles. kubeadm pulls images in other roles too, so
+    # match a failed pull separately.
     if pull := _IMAGE_PULL.search(message):
         found += _first((*host.TABLE, *downloads.TABLE), pull[0], task, path)
     return found or _first(TABLE, message, "" if _NOT_RUN.search(message) else task, path)

@@ -25,7 +25,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 
 from .causes.model import BECOME, playbook
 
-# The line format of kubeadm's RunChecks. The name is shown to the user, so its characters and length are restricted.
+# Matches an "[ERROR Name]: text" line of kubeadm's preflight checks. The name comes from the host and is shown to the
+# user, so its characters and length are restricted.
 _LINE = re.compile(
     r"^\s*(?:\w+: )?\[ERROR (?P<name>[A-Za-z][\w.-]{0,99})\]:(?P<text>.{0,2000})", re.MULTILINE
 )
@@ -33,8 +34,8 @@ _PREFLIGHT = "[preflight]"
 # The most errors to explain, since a host can print any number of them.
 _MOST = 12
 
-# Without this option, kubeadm reset empties /var/lib/etcd under a running member, which goes unnoticed until it
-# restarts.
+# The option that keeps kubeadm reset away from etcd. Without it, kubeadm empties /var/lib/etcd under a running member,
+# and the loss goes unnoticed until that member restarts.
 KEEP_ETCD = "--skip-phases=remove-etcd-member"
 _RESET = on_host(
     f"/usr/local/bin/kubeadm reset -f {KEEP_ETCD} --cert-dir /etc/kubernetes/ssl",
@@ -43,7 +44,8 @@ _RESET = on_host(
 _LEFTOVERS = Fix(
     "Remove the leftovers. The command assumes the default bin_dir and kube_cert_dir.", [_RESET]
 )
-# These packages are always installed, so a missing binary was deleted.
+# The fix for a missing base binary such as mount or cp. Their packages are always installed, so the binary must have
+# been deleted, and only a reinstallation restores it.
 REINSTALL = Fix(
     "Reinstall the base packages.",
     [

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Sequence
 
 from .._text.lines import clip, width, wrapped
 
-# The shell prompt needs the last row.
+# The usable size of an 80x24 terminal: the shell prompt takes the last row.
 ROWS, COLUMNS = 23, 80
 _LEAST_ROWS = 5
 _HEADING = re.compile(r"( *)(?:Run|\S.*? run) on .+:")
@@ -27,9 +27,10 @@ def rows(lines: Iterable[str]) -> int:
 
 
 def cause(text: str, free: int, recent: Sequence[str] = ()) -> list[str]:
-    """Format the cause in at most `free` rows, or return [] if it is still visible among the `recent` lines.
+    """Return the CAUSE section for `text` in at most `free` rows, or [] if the cause is still on the screen.
 
-    Commands are shown with the whole fix or not at all, because the omitted part may be a warning.
+    `recent` holds the lines that were printed last. If the text must be shortened, all of its commands are dropped, so
+    that a command never appears without a warning that belongs to it.
     """
     lines = [line for line in text.splitlines() if line.strip()]
     visible = (line for at, line in enumerate(recent) if rows(recent[at:]) <= free)

@@ -13,7 +13,7 @@ from .._text.lines import clip, duration, short, width
 from .count import Count
 from .state import State
 
-# The share of the space for play and task that the play's name may take.
+# If the play's and the task's names do not both fit in the status line, the play's name gets this share of the space.
 _PLAY_SHARE = 0.4
 
 
@@ -42,7 +42,7 @@ def hosts(state: State) -> str:
 
 
 def live(count: Count, state: State, rest: float | None, columns: int) -> str:
-    """Return the status line for a terminal. The last column stays empty, because some terminals would wrap."""
+    """Return the status line for a terminal. It leaves the last column empty, where some terminals would wrap."""
     room = columns - 1
     fixed = " | ".join(
         part for part in (position(count), times(state, rest), hosts(state), state.retry) if part

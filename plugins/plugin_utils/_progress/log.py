@@ -131,7 +131,10 @@ class LogDisplay:
         newline: bool = True,
         caplevel: int | None = None,
     ) -> None:
-        """Like Display.display. Ansible sends the recap twice, with `screen_only` and with `log_only`."""
+        """Write `msg` to the log, and to the screen if `echo` is set. The signature is that of Display.display.
+
+        Ansible sends its recap twice, with `screen_only` and with `log_only`; honoring both flags avoids duplicates.
+        """
         # Strip control characters, because the log may be viewed in a terminal too.
         msg = printable(msg)
         if not screen_only:
@@ -145,7 +148,8 @@ class LogDisplay:
         self.display(f"\n{msg} {stars} {time.strftime('%H:%M:%S')}", color=color)
 
     def _error(self, *arguments: Any, **options: Any) -> None:
-        # ansible-core 2.19 and later print a failed task a second time through this method.
+        # ansible-core 2.19 and later print a failed task's error a second time through this method. Send that copy only
+        # to the log.
         with self._unseen():
             self._real._error(*arguments, **options)
 

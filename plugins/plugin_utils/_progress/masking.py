@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""From ansible-core 2.22 on, Display masks registered secrets. The log and the live line bypass Display."""
+"""Mask secrets in the log and the live status line.
+
+From ansible-core 2.22 on, Display masks registered secrets, but these two outputs do not pass through Display.
+"""
 
 from __future__ import annotations
 

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The notice that every playbook prints about an operation that is running, unfinished or finished unattended."""
+"""The notice that every playbook prints about another run of apply, up, maintain or restore.
+
+It appears if that run is still in progress, is unfinished, or finished after its terminal was closed.
+"""
 
 from __future__ import annotations
 
@@ -34,17 +37,18 @@ class Notice(NamedTuple):
 
 
 def command(attempt: operation.Attempt) -> str:
-    """Return the attempt's command, with a `cd` if it ran in another directory."""
+    """Return the command line of a recorded run, with a `cd` if it ran in another directory than the current one."""
     is_here = attempt.cwd in ("", os.getcwd())
     return attempt.command if is_here else f"(cd {shlex.quote(attempt.cwd)} && {attempt.command})"
 
 
 def of(directory: Path) -> Notice:
-    """Return the notice for the newest unfinished operation.
+    """Return the notice about the newest unfinished run of apply, up, maintain or restore in `directory`.
 
-    Thus a restore takes priority over the failed change that made it necessary.
+    Taking the newest means that an unfinished restore is reported instead of the failed change that made it necessary.
+    If no run is unfinished, the last finished one is considered.
     """
-    # A child run is part of the operation.
+    # Show no notice in a child run: the recorded run in progress is its own parent.
     if INHERITED in os.environ:
         return Notice()
     try:

@@ -16,20 +16,20 @@ from pathlib import Path
 
 # The current and the former name of the role that all of Kubespray's plays start with.
 _DEFAULTS_ROLES = ("kubespray_defaults", "kubespray-defaults")
-# Kubespray's debug tasks mostly dump variables, since it reports errors with assertions. Show only messages with these
-# words.
+# The words that make a message of a Kubespray debug task worth showing. Other messages go only to the log: they mostly
+# dump variables, since Kubespray reports errors with assertions.
 _IMPORTANT = re.compile(r"\b(?:warn|deprecat|fail|error)", re.I)
 _WARNING = re.compile(r"\[WARNING\]: ?")
 _HARMLESS_ANYWHERE = re.compile(
     # Groups that Kubespray's plays name, and that an inventory need not have.
     r"Could not match supplied host pattern, ignoring: (?:bastion|calico_rr|_kubespray_\w+)\b"
-    # Kubespray uses the variable `serial` for the size of an upgrade wave.
+    # Kubespray itself defines a variable named `serial`, for the number of nodes to upgrade at once.
     r"|Found variable using reserved name:? '?serial\b"
     # Harmless: Ansible has created the directory itself.
     r"|Module remote_tmp \S+ did not exist and was created "
 )
 _HARMLESS_IN_KUBESPRAY = re.compile(
-    # Kubespray searches directories that not every host has.
+    # Kubespray runs `find` on directories that not every host has, so this warning is expected.
     r"Skipped '[^']*' path due to this access issue: '[^']*' is not a directory"
     # Kubespray sets the proxy environment even for raw tasks, which do not need it.
     r"|raw module does not support the environment keyword"

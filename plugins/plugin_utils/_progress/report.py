@@ -44,9 +44,9 @@ class Report:
     """Prints each distinct failure in full once, and one line for each further host with the same failure."""
 
     def __init__(self, say: Say, log: Callable[[str], None], columns: int) -> None:
-        """`say` prints text in a named color (error, unreachable, ignored, plain), and `log` writes to the log.
+        """`say(text, color)` prints to the screen, and `log(text)` writes to the log.
 
-        `columns` is the width to which our own text is wrapped.
+        The color is error, unreachable, ignored or plain. Explanations and fixes are wrapped to `columns`.
         """
         self._columns = columns
         self._say = say
@@ -115,7 +115,7 @@ class Report:
     def message(self, result: Any, host: str) -> None:
         """Print a debug task's message. Identical messages from several hosts are printed once."""
         if "results" in result._result or "censored" in result._result:
-            return  # a loop's items were printed already; no_log results must not be
+            return  # a loop's items were already printed, and no_log results must stay hidden
         values = {
             key: value
             for key, value in result._result.items()

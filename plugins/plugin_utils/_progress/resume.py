@@ -27,9 +27,10 @@ _STATEFUL_ACTIONS = frozenset(
         "gather_facts",
     )
 )  # fmt: skip
-# Kubespray's variable for how often it checks whether the control plane nodes are Ready.
+# An extra variable that skips Kubespray's wait for Ready control plane nodes, by setting its number of tries to 0.
 _NO_WAIT = "control_plane_node_become_ready_tries=0"
-# Options to add to the command, each with the pattern of a cause that shows it was missing.
+# Options to add to the resume command. Each is added if the failure's cause matches its pattern, which shows that the
+# option was missing.
 _MISSING = {
     "-b": "Run the same command with -b",
     "-K": "Add -K to the command|ansible-playbook with -K",
@@ -91,7 +92,11 @@ def start_at(steps: Sequence[Step], failed: str) -> bool:
 
 @dataclass(frozen=True)
 class Failed:
-    """A failed run: the failed hosts, whether `others` succeeded, and the first failed task with its cause."""
+    """Describes a failed run.
+
+    `hosts` are the failed hosts, and `others` is true if any other host succeeded. `task` is the name of the first
+    failed task, and `cause` explains its failure.
+    """
 
     hosts: Sequence[str]
     others: bool
@@ -110,11 +115,12 @@ def advice(
     start: bool = False,
     columns: int = 79,
 ) -> list[str]:
-    """Return the closing lines with the resume command.
+    """Return the closing lines that tell the user how to resume a failed run.
 
-    `hidden` is true if a secret in `command` was hidden. `limit` and `start` are true if --limit and --start-at-task
-    are safe. `waits` is true if the playbook does not itself skip Kubespray's wait for Ready nodes when the network
-    plugin is missing. `once` lists the arguments that cannot be reused.
+    `hidden` is true if a secret in `command` was hidden. `limit` and `start` are true if it is safe to add --limit and
+    --start-at-task. `once` lists the arguments that cannot be reused. `waits` is true if a rerun could hang in
+    Kubespray's wait for Ready nodes because the network plugin is missing; the command then gets a variable that skips
+    this wait.
     """
     limit = limit and failed.others and bool(failed.hosts)
     start = start and bool(failed.task)

@@ -25,7 +25,7 @@ from .masking import masked
 from .report import Report, has_rescue, once
 from .state import State
 
-# Actions that start child runs, which show their own progress and give their own advice on failure.
+# Actions that start other ansible-playbook processes. They show their own progress and their own advice on failure.
 _SITE, _CLOSING = "k8n.cluster.cluster_site", "k8n.cluster.closing_snapshot"
 _PARENTS = (
     *(f"k8n.cluster.cluster_{name}" for name in ("apply", "maintain", "restore")),
@@ -40,10 +40,12 @@ _PAUSE = frozenset(
     )
 )  # fmt: skip
 
-# A playbook with this action can resume on a control plane that has no network plugin yet.
+# If a playbook contains this action, it skips Kubespray's wait for Ready nodes by itself while the network plugin is
+# missing, so its resume command needs no extra variable.
 _KNOWS_OF_NETWORK = "k8n.cluster.kubeadm_state"
 
-# This action's text is printed at the end of a successful run. It checks the callback's name to know that it will be.
+# The progress callback prints the text that the action _SUMMARY returns at the end of a successful run. The action
+# prints the text itself unless the stdout callback is SUMMARY_AT_THE_END.
 _SUMMARY = "k8n.cluster.cluster_summary"
 SUMMARY_AT_THE_END = "k8n.cluster.progress"
 
@@ -55,9 +57,10 @@ _DEBUG = frozenset(("debug", "ansible.builtin.debug", "ansible.legacy.debug"))
 class Call:
     """How ansible-playbook was invoked.
 
-    `command` has its secrets hidden, and `hidden` is true if there were any. `once` lists the arguments that cannot be
-    reused. `options` lists those that select tasks or hosts, to tell runs apart. `of_another` is true if `command`
-    belongs to a parent run, so that options for this run cannot be added to it.
+    `command` is the command line with its secrets hidden, and `hidden` is true if there were any. `once` lists the
+    arguments that cannot be reused. `options` lists the options that select tasks or hosts; stored timings are looked
+    up by them. `of_another` is true if `command` is that of a parent run, so that --limit and --start-at-task must not
+    be added to it.
     """
 
     command: str
@@ -82,9 +85,9 @@ class Run:
         say_play: Callable[[str], None] | None,
         columns: int,
     ) -> None:
-        """`say_play` prints a line for each play if there is no live status line.
+        """`say_play` prints a heading for each play; it is None if no headings are wanted, as with a live status line.
 
-        `columns` is the width to which our own text is wrapped.
+        `columns` is the width to which the summary is wrapped.
         """
         self._columns = columns
         self._call = call
@@ -95,7 +98,8 @@ class Run:
         self._name = os.path.abspath(playbook._file_name)
         if Path(self._name).parent.name.startswith(GENERATED):
             self._name = Path(self._name).name
-        # The operation's own resume advice, which replaces the generic one.
+        # The failure message of an action such as cluster_apply, which explains how to resume. If it is set, it
+        # replaces the generic resume command.
         self._advice = ""
         self._plays = playbook.get_plays()
         self.count = Count([(play._uuid, self._tasks(play)) for play in self._plays])
@@ -119,7 +123,10 @@ class Run:
         )
 
     def line(self, columns: int | None) -> str:
-        """Return the status line for a terminal, or for a file if `columns` is None. Empty if none may be shown."""
+        """Return the status line for a terminal of width `columns`, or for a file if `columns` is None.
+
+        Return "" before the first play and while the user is being prompted.
+        """
         if self.state.waits_for_input or not self.state.play:
             return ""
         rest = self._estimate.rest(self.state.elapsed)
@@ -146,7 +153,8 @@ class Run:
             self._key = timings.key(self._name, names, len(hosts), self._call.options)
             earlier = timings.load(self._logs, self._key) if self._logs else None
             self._estimate = timings.Estimate(earlier)
-            # The default estimates hold only without tags, which may skip the includes.
+            # Use the built-in task counts (INCLUDED) only in a run without tag options, since tags may skip the
+            # included tasks.
             whole = not self._call.skip_tags and self._call.tags == ["all"]
             self.count.likely = {
                 **{index: INCLUDED.get(name, 0) for index, name in enumerate(names) if whole},
@@ -273,14 +281,18 @@ class Run:
     def retried(self, result: Any, host: str) -> None:
         """Show in the status line that a task is being retried on a host."""
         attempt, attempts = result._result["attempts"], result._result["retries"]
-        # ansible-core 2.21 numbers the first attempt 2, so calibrate on the first retry event of the run.
+        # ansible-core 2.21 numbers the first attempt 2 instead of 1. So remember the number in the run's first retry
+        # event, and count from there.
         self._first_attempt = self._first_attempt or attempt
         self.state.retry = f"try {attempt - self._first_attempt + 1} of {attempts} on {host}"
 
     def closing(
         self, stats: Any | None, recent: Sequence[str], with_options: Callable[[str], str]
     ) -> list[tuple[str, str]]:
-        """Return the closing texts with their kinds. `stats` is Ansible's, or None if the run was interrupted."""
+        """Return the run's summary as (text, kind) pairs, in which the kind selects the color.
+
+        `stats` is Ansible's per-host statistics, or None if the run was interrupted.
+        """
         self._report.task_over()
         state = self.state
         if stats is not None:
@@ -310,9 +322,9 @@ class Run:
         return [*lines, *((f"\n{text}", "plain") for text in after)]
 
     def _with_notice(self, advice: list[str], news: notice.Notice) -> list[str]:
-        """Combine the advice and the notice so that only one command is shown.
+        """Combine this run's resume `advice` with `news`, the notice about an unfinished run, to show only one command.
 
-        This run's own advice wins if both are about the same operation.
+        If the notice is about this same command and the advice contains a command, the notice is dropped.
         """
         is_own = news.resumes == self._call.command
         if not news.text or (is_own and any(each.startswith("  ") for each in advice)):

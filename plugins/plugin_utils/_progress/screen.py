@@ -56,10 +56,11 @@ class Screen:
         tick: Callable[[], None],
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        """`line` returns the status line for a width, or for a file if given None.
+        """Store the callbacks that supply the status line and receive Ansible's output.
 
-        `copy` receives everything that Ansible prints. If `fold` returns True for a text, only `copy` gets it. `tick`
-        is called about once a second.
+        `line(width)` returns the status line, with None as the width for a file. `copy(text)` receives everything that
+        Ansible prints. If `fold(text)` returns True, that text is kept off the screen. `tick()` is called about once a
+        second.
         """
         self._display = display
         self._original = display.display
@@ -101,8 +102,9 @@ class Screen:
             self._printed = self._clock()
 
     def pause(self) -> None:
-        """Erase the status line now. It is redrawn as soon as `line` returns one again."""
-        # Output of a prompt or a child run bypasses this class, so the recent lines may scroll away.
+        """Erase the status line before a prompt or a child run. It reappears once the `line` callback returns text."""
+        # Forget the recently printed lines: a prompt or a child run writes directly to the terminal, and may scroll
+        # them out of view.
         self.recent.clear()
         with self._display._lock:
             self._erase()
@@ -121,7 +123,7 @@ class Screen:
 
     @contextmanager
     def unseen(self) -> Iterator[None]:
-        """Within this context, Ansible's output goes only to `copy` and not to the screen."""
+        """Within this context, keep Ansible's output off the screen. The `copy` callback still receives it."""
         with self._display._lock:
             self._unseen = True
             try:

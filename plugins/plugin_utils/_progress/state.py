@@ -25,9 +25,10 @@ class Timed:
 
 
 class State:
-    """The busy hosts, the task timings and the results so far.
+    """The busy hosts, the task timings and the results of a run so far.
 
-    The drawing thread reads this while Ansible writes it, so it reads only single values and copies.
+    The thread that draws the status line reads this object while Ansible's threads write it. Methods used for drawing
+    must therefore copy a collection before they iterate over it.
     """
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
@@ -41,22 +42,27 @@ class State:
         self.hosts: set[str] = set()
         self._play_hosts: set[str] = set()
         self._busy: dict[tuple[str, str], None] = {}
-        # A task is timed separately for each `serial` batch.
+        # The number of the current play or `serial` batch. It is part of the key of `_tasks`, so that a task is timed
+        # separately in each batch.
         self._batch = 0
         self._tasks: dict[tuple[int, str], Timed] = {}
         self.changed: Counter[str] = Counter()
         self.failed: dict[str, str] = {}
         self.unreachable: dict[str, str] = {}
-        # The value of Count.done at the first failure.
+        # How many tasks had started when the first failure occurred.
         self.first_failed_at = 0
-        # The cause of the first failure. If one of our tasks explains it, the summary omits the failed task and hosts.
+        # The cause of the first failure. `is_explained` is true if a task of this collection supplied the explanation;
+        # the summary then omits its list of failed hosts and tasks.
         self.cause = ""
         self.is_explained = False
-        # Whether an operation has printed its own result, which need not be DONE.
+        # True if apply, maintain or restore has printed its own verdict. The summary then says "Finished" instead of
+        # "DONE", so that it cannot contradict that verdict.
         self.has_own_result = False
-        # The changes of child runs are counted only after they have ended.
+        # True while a task runs child ansible-playbook processes. Their changes are added to `changed` only when they
+        # end, so the count is incomplete until then.
         self.has_running_children = False
-        # In a child run: how long the operation had been running when this run started.
+        # In a child ansible-playbook process: the seconds that had passed since the outermost run began. The displayed
+        # time includes them.
         self.seconds_before = 0.0
 
     @property

@@ -20,7 +20,8 @@ from typing import Any
 from .._files.state.store import StateError, StateFile, deleting
 
 FILE = "timings.json"
-# Runs of version 1 have other keys: they match no run, and age out.
+# The timings file, in format version 2. Entries written by version 1 need no migration: their keys match no run, and
+# they are dropped as newer runs are saved.
 STATE = StateFile(
     Path(FILE),
     2,
@@ -30,7 +31,8 @@ STATE = StateFile(
 )
 # How many of the newest runs to keep, one per key. A Kubespray run takes about 30 kB.
 _KEPT = 20
-# The parts of a key that do not affect the task count much: the host count and the limit, which comes last.
+# Matches the parts of a run's key (see key()) that barely affect its number of tasks: the host count and --limit. The
+# limit is always the last part.
 _WHERE = re.compile(r" hosts<\d+| limit=.*", re.DOTALL)
 
 
@@ -77,9 +79,10 @@ def load(folder: Path, wanted: str) -> Run | None:
 
 
 def more(folder: Path, wanted: str) -> dict[int, int]:
-    """Return the extra tasks per play from the last run with this key, or else from one on other hosts.
+    """Return how many dynamically included tasks each play ran in an earlier run, by play index.
 
-    A run on more hosts takes longer, but has the same tasks.
+    The last run with the key `wanted` is preferred. Runs that differ from it only in their hosts also count, because
+    they have the same tasks.
     """
     alike = [each for each in _read(folder) if _WHERE.sub("", each) == _WHERE.sub("", wanted)]
     found: dict[int, int] = {}
@@ -99,7 +102,7 @@ def save(folder: Path, wanted: str, run: Run) -> None:
         "more": run.more,
         "starts": [[task, round(start, 1)] for task, start in run.starts],
     }
-    # Runs are ordered from oldest to newest.
+    # The dict is ordered from oldest to newest, so this keeps the newest runs.
     kept = dict(list(runs.items())[-_KEPT:])
     STATE.write(folder, STATE.dumps({"runs": kept}))
 
@@ -108,19 +111,21 @@ def _read(folder: Path) -> dict[str, Any]:
     try:
         return STATE.read(folder) or {}
     except StateError:
-        # A callback cannot stop a run. save() refuses to replace the file, and reports why.
+        # Treat an unreadable file as empty, because a callback cannot fail the run. The user still learns of it: save()
+        # refuses to replace the file, and reports why.
         return {}
 
 
 class Estimate:
-    """Estimates the remaining time from when the current task started in an earlier run.
+    """Estimates the remaining time as the time that an earlier run took from the current task to its end.
 
-    Only the current position matters, not how long this run took to get there.
+    How long this run took to reach the current task does not affect the estimate.
     """
 
     def __init__(self, earlier: Run | None) -> None:
         self._earlier = earlier
-        # A task can start several times, with `serial` or in a role that is included twice.
+        # Maps each task to its indexes in `earlier.starts`. A task can have several, with `serial` or in a role that is
+        # included twice.
         self._starts: dict[str, list[int]] = {}
         for index, (task, _start) in enumerate(earlier.starts if earlier else ()):
             self._starts.setdefault(task, []).append(index)
@@ -141,5 +146,6 @@ class Estimate:
         if self._at is None:
             return None
         since, left, length = self._at
-        # If the current task overruns, do not reduce the estimate for the tasks after it.
+        # Count down by at most the time that the current task took in the earlier run. If it takes longer now, the
+        # tasks after it still need their full time.
         return left - min(elapsed - since, length)

@@ -49,7 +49,8 @@ def _pairs(sample: Mapping[str, int]) -> str:
     text = f"all {pairs:,} pairs of hosts"
     if pairs < possible:
         text = f"{pairs:,} of {possible:,} pairs of hosts"
-    # If the sample covers every pair, pairs are missing only because of failed hosts, which are reported separately.
+    # Describe the sampling only if it left out pairs of hosts. Otherwise a pair is missing only because a host failed,
+    # which is reported separately.
     if not workers or (hubs <= each and workers - 1 <= each):
         return text
     return (

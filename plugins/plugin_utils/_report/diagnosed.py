@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Replace findings with the diagnosis that explains them, because their own fixes could destroy surviving data."""
+"""Replace a report's findings with the diagnosis that explains them, such as a lost host or unfinished upgrade.
+
+Following the fix of such an individual finding could destroy surviving data.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +38,8 @@ _LOCAL = (
 def explain_upgrade(report: Report, problem: Problem, cordons: Collection[str]) -> None:
     """Replace the findings caused by an unfinished upgrade with the single `problem`.
 
-    Nothing changes if the report already has that problem, which means that an older Kubespray was reinstalled.
+    `cordons` names the nodes whose cordon also counts as such a finding. If the report already has a finding with the
+    id of `problem`, an older Kubespray was reinstalled, and the report is left as it is.
     """
     if any(row.problem["id"] == problem["id"] for row in report.rows):
         return
@@ -53,9 +57,10 @@ def explain_upgrade(report: Report, problem: Problem, cordons: Collection[str]) 
 
 
 def explain(report: Report, lost: Collection[str]) -> bool:
-    """Turn the findings that the recovery diagnosis explains into unknowns, and return True.
+    """If the report has a blocking finding that the cluster needs recovery, hide the findings that follow from it.
 
-    If the diagnosis does not block (after k8n_checks is applied), change nothing and return False.
+    Those findings become unknown results, and the function returns True. `lost` names the lost hosts. If there is no
+    such blocking finding (k8n_checks can lower its level), change nothing and return False.
     """
     found = next(
         (row.problem for row in report.rows if row.problem["id"] == ID and row.severity == BLOCK),

@@ -36,7 +36,10 @@ SCHEMA_VERSION = 1
 
 
 def document(report: Report) -> dict[str, Any]:
-    """Return the whole report as JSON-compatible data. Strings are printable, except for newlines around commands."""
+    """Return the whole report as JSON-compatible data.
+
+    Its strings contain no control characters, except for the newlines around the commands of a fix.
+    """
     run = report.run
     found, fixes = findings(report)
     places = {place.name: _checks(place) for place in report.places}
@@ -128,7 +131,7 @@ def _about(name: str) -> dict[str, Any]:
 
 
 def _checks(place: Place) -> dict[str, dict[str, Any]]:
-    """Return the result of each check for this place, keyed by check id."""
+    """Return the result of each check on a host (or the control node, inventory or cluster), keyed by check id."""
     judged = place.judged
     checks: dict[str, dict[str, Any]] = {clean(name): {"status": PASSED} for name in judged.passed}
     for name, reason in judged.skipped:
@@ -158,6 +161,6 @@ def _plain(value: object) -> Any:
     if value is None or isinstance(value, (bool, int)):
         return value
     if isinstance(value, float):
-        # JSON cannot represent NaN or infinity.
+        # JSON cannot represent NaN or infinity, so they become None. Only for those is `value - value` not 0.
         return value if value - value == 0 else None
     return clean(str(value))

@@ -50,7 +50,7 @@ class Fix:
     hosts: tuple[str, ...]
 
 
-# (severity, check id, message, fix)
+# The key by which identical findings are grouped: (severity, check id, message, fix).
 _Key = tuple[str, str, str, str]
 
 
@@ -83,7 +83,8 @@ def _same(report: Report) -> dict[_Key, list[Row]]:
             said.setdefault(text, set()).add(row.host)
 
     def common(row: Row, text: str) -> str:
-        # Use placeholders only in text that is unique to one host: a host named "a" would match ordinary words.
+        # Replace the host's name and address with HOST and ADDRESS only in a text that no other host has. A shared text
+        # needs no placeholders, and a host named "a" would match ordinary words in it.
         if len(said[text]) == 1:
             text = _without(text, row.host, address.get(row.host, ""))
         return clean(text)
@@ -144,7 +145,11 @@ def _fixes(groups: dict[_Key, list[Row]], addresses: Mapping[str, str]) -> dict[
 
 
 def _shared(rows: Sequence[Row], addresses: Mapping[str, str]) -> FixText:
-    """Return one fix for all rows. Commands get no placeholders: if they differ, they are listed per host."""
+    """Merge the fixes of the rows, which belong to different hosts, into one.
+
+    The text may contain the placeholders HOST and ADDRESS. Commands must stay runnable, so they are listed per host if
+    they differ.
+    """
     own = {row.host: clean_fix(row.problem) for row in rows}
     (host, first), *others = own.items()
     if not others:
@@ -160,7 +165,7 @@ def _shared(rows: Sequence[Row], addresses: Mapping[str, str]) -> FixText:
 
 
 def compact(names: Sequence[str], most: int) -> str:
-    """Abbreviate host names as in "node-[1-3,7], n9". After `most` parts, only count the remaining hosts."""
+    """Abbreviate host names, as in "node-[1-3,7], n9". Show `most` comma-separated parts, then "and N more"."""
     parts = _parts(names)
     shown = ", ".join(text for text, _number in parts[:most])
     more = sum(number for _text, number in parts[most:])
@@ -168,7 +173,7 @@ def compact(names: Sequence[str], most: int) -> str:
 
 
 def _parts(names: Sequence[str]) -> list[tuple[str, int]]:
-    """Return each part of the abbreviation as (text, number of names)."""
+    """Group host names into ranges, and return (text, number of hosts) for each, such as ("node-[1-3]", 3)."""
     matches = [_NAME.fullmatch(name) for name in names]
     # Detect zero padding, so that n09, n10 and n11 form one range of width 2.
     padded = {

@@ -26,7 +26,8 @@ from .findings import compact
 from .model import BLOCK, OFF, ORDER, PASSED, PREPARE, SKIPPED, UNKNOWN, WARN
 
 _PAGE = Path(__file__).resolve().parent / "page"
-# One character per check result keeps the file small: 500 hosts have tens of thousands of results.
+# The letter that encodes each check status in the page's embedded data. One character per result keeps the file small:
+# 500 hosts have tens of thousands of results.
 _LETTERS = {
     BLOCK: "b", PREPARE: "r", WARN: "w", PASSED: "p", UNKNOWN: "u", SKIPPED: "s", OFF: "o",
 }  # fmt: skip
@@ -143,7 +144,10 @@ def _top(matrix: Mapping[str, Any]) -> float:
 
 
 def _heat(value: float | None, top: float) -> int:
-    """Return a cell's heat map intensity, 0 to 100. The scale is logarithmic, so 0.2 and 2 ms differ even beside 80."""
+    """Return a heat map cell's intensity, from 0 to 100, where `top` is the largest value of the matrix.
+
+    The scale is logarithmic, so that 0.2 ms and 2 ms look different even if the largest value is 80 ms.
+    """
     if value is None or value <= 0 or top <= 0:
         return 0
     return round(100 * math.log1p(value) / math.log1p(top))

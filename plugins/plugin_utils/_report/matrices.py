@@ -38,7 +38,8 @@ def _pod_traffic(workload: object, known: Mapping[str, Known]) -> Iterable[Matri
     paths = [(source, target) for source, row in failed.items() for target in row]
     paths.sort(key=lambda path: -failed[path[0]][path[1]])
     nodes = list(dict.fromkeys(node for path in paths for node in path))
-    # In a run with --limit, the reference host is not in `known`, so the probed nodes are added.
+    # Show probed nodes even if they are not in `known`. With --limit, the probes also use a reference node that is
+    # outside the limit.
     shown = {name: Known() for name in (*known, *nodes) if name in nodes[:_MAX_HOSTS]}
     part = f" ({len(shown)} of {len(nodes)} nodes)" if len(shown) < len(nodes) else ""
     return _matrix(f"Failed pod-to-pod probes{part}", "", failed, shown)

@@ -34,7 +34,7 @@ _MEASURED = ("python", "latency", "sudo", "hostname", "sshd", "host")
 
 @dataclass(frozen=True)
 class Row:
-    """One problem of one place. `severity` is block, prepare or warn."""
+    """One problem found on a host (or the control node, inventory or cluster). `severity` is block, prepare or warn."""
 
     host: str
     severity: str

@@ -92,7 +92,8 @@ def _judged(result: object) -> Judged | None:
         [dict(problem) for problem in given],  # type: ignore[misc]  # as _is_problem has seen
         [name for name in _list(result.get("passed")) if isinstance(name, str)],
         [Unknown(*pair) for pair in _reasons(result.get("unknown"))],
-        # At the top level of a task result the key is "not_applicable": "skipped" would mark the whole task as skipped.
+        # Read skipped checks from both keys. The top level of a task result uses "not_applicable", because Ansible
+        # would take a "skipped" key there to mean that the whole task was skipped.
         [
             Skipped(*pair)
             for key in ("skipped", "not_applicable")

@@ -24,7 +24,7 @@ from .model import BLOCK, PREPARE, WARN, Report, clean
 
 _LEAST_WIDTH = 60
 _WIDEST_NAME = 24
-# More rows are unreadable in a terminal; the HTML report has them all.
+# The most findings or fixes to print. A longer list is unreadable in a terminal, and the HTML report has them all.
 _MOST_ROWS = 100
 _PARTS_IN_A_CELL = 4
 _PARTS_IN_A_LINE = 12
@@ -80,7 +80,10 @@ def cause(report: Report) -> str:
 
 
 def remainder(report: Report, others: int) -> list[str]:
-    """Return a line that counts the findings omitted from the final screen, or no line if there are none."""
+    """Return a line that counts what the final summary leaves out, or [] if it leaves out nothing.
+
+    It counts `others`, the number of further blocking findings, and the checks whose result is unknown.
+    """
     unknown = sum(len(place.judged.unknown) for place in report.places)
     numbers = ((others, "more blocking finding"), (unknown, "unknown check"))
     parts = [counted(number, noun) for number, noun in numbers if number]
@@ -106,7 +109,8 @@ def _since(report: Report, before: Told, found: list[Finding], new: list[Finding
     """Yield sentences that list the problems resolved since the earlier report, and those that remain."""
     now = {(row.host, row.problem["id"]) for row in report.rows}
     now |= {(place.name, each.id) for place in report.places for each in place.judged.unknown}
-    # A host that has failed since then has no results, so its problems must not count as resolved.
+    # Hosts that have failed since the earlier report have no check results. Their earlier problems must not be listed
+    # as resolved.
     silent = {place.name for place in report.hosts if not place.judged.passed}
     gone: dict[str, list[str]] = {}
     for host, name in before:
@@ -128,7 +132,7 @@ def _rows(found: list[Finding], width: int) -> Iterator[str]:
     first = {each.hosts: place for place, each in reversed([*enumerate(found)])}
     shown = sorted(found, key=lambda each: first[each.hosts])[:_MOST_ROWS]
     cells = [compact(each.hosts, _PARTS_IN_A_CELL) for each in shown]
-    # Size the column for one name per line.
+    # A cell can wrap after each comma, so the HOST column only needs to fit the longest single name or range.
     longest = max(len(line) for cell in cells for line in cell.replace(", ", ",\n").split("\n"))
     name_width = min(max(len("HOST"), longest), _WIDEST_NAME)
     fix_width = max(3, len(str(len(found))))
@@ -231,7 +235,8 @@ def _unknown(report: Report) -> str:
     reasons = Counter(
         clean(each.reason).rstrip(".") for place in report.places for each in place.judged.unknown
     )
-    # In a verify report, the table that follows explains the unknown checks.
+    # Only a preflight headline gets this sentence. In a verify report, the table below the headline explains the
+    # unknown checks.
     if not reasons or report.run.report != "preflight":
         return ""
     (most, _count), *others = reasons.most_common()

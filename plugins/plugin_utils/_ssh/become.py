@@ -66,7 +66,7 @@ def sudo_settings(
             var_options=option_variables("become", active, variables, template),
         )
     elif active.name != "sudo":
-        # Another method's password is not valid for sudo; su, for example, takes root's password.
+        # Do not pass another become method's password to sudo: su, for example, takes root's password.
         return SudoSettings(None, ["sudo"])
     password = active.get_option("become_pass")
     command = [
@@ -121,7 +121,10 @@ def logs_in_as_root(variables: Mapping[str, Any], remote_user: str | None, uid: 
 
 
 def knows_wrapped_prompt() -> bool:
-    """Return whether this ansible-core recognizes its password prompt when sudo-rs wraps it in other text."""
+    """Return whether this ansible-core recognizes its password prompt in the form "[sudo: PROMPT] Password:".
+
+    sudo-rs prints the prompt in that form.
+    """
     plugin = become_loader.get("sudo")
     plugin.set_options(direct={"become_pass": "any"})
     shell = shell_loader.get("sh")

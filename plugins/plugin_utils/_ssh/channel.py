@@ -42,7 +42,8 @@ def is_open(connection: Any) -> bool:
     """Return whether a persistent SSH connection to the host is open, so that a command needs no new login."""
     check = _command(connection, "-O", "check", _host(connection))
     paths = [word[len(_PATH_WORD) :].strip(b'"') for word in check if word.startswith(_PATH_WORD)]
-    # Test the control socket directly, which saves a process per host. Only ssh can expand a path with % tokens.
+    # Connect to the control socket directly, which saves starting `ssh -O check` for each host. A path with % tokens
+    # still needs that command, because only ssh can expand them.
     if len(paths) == 1 and b"%" not in paths[0]:
         return _listens(paths[0])
     return _is_open(check)
@@ -134,7 +135,7 @@ class Channel:
             while stdin and data:
                 if not select.select([], [stdin], [], _OPEN_SECONDS)[1]:
                     raise ChannelError("the host stopped reading from the channel")
-                # A writable pipe accepts PIPE_BUF bytes without blocking.
+                # Write at most PIPE_BUF bytes at a time: a writable pipe accepts that many without blocking.
                 data = data[stdin.write(data[: select.PIPE_BUF]) :]
         except OSError as exc:
             raise ChannelError(str(exc)) from exc

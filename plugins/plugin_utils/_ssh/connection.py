@@ -59,10 +59,11 @@ def measure(
     reconnect: bool,
     through: Callable[[Any, int], list[float]],
 ) -> Measured:
-    """Measure the connection. `execute` runs a shell command over it, without become.
+    """Measure the login time and round-trip times of a connection.
 
-    The login is timed if `reconnect` is true or no connection is open; otherwise connect_seconds is None. `through`
-    measures the round trips: through_channel, or a replacement that also uses the channel for other work.
+    `execute` runs a shell command over it, without become. The login is timed if `reconnect` is true or no connection
+    is open; otherwise connect_seconds is None. `through(connection, samples)` returns the round-trip times; it is
+    normally through_channel.
 
     Raises AnsibleConnectionFailure if the host is unreachable, and ShellError.
     """
@@ -119,7 +120,8 @@ def timeouts_of(connection: Any) -> Timeouts:
 def _timeout_origin(connection: Any, seconds: float) -> str:
     """Return where the timeout was set."""
     value, origin = connection.get_option_and_origin("timeout")
-    # Ansible misreports a value from the play context as a keyword, and ansible-core 2.17 ignores variables here.
+    # Trust the origin that Ansible reports only if its value is the effective one and it is not "keyword". Ansible
+    # labels a value from the play context as a keyword, and ansible-core 2.17 ignores variables in this call.
     if value == seconds and not str(origin).startswith("keyword"):
         return str(origin)
     if context.CLIARGS.get("timeout"):

@@ -25,7 +25,8 @@ _LOGINS_IN_TIMEOUT = 10
 # A timeout below this multiple of the login time is reported as too short.
 _LOGINS_WANTED = 3
 _TIMEOUT = origins.Key("defaults", "timeout")
-# A unique line to wait for, because the login shell may print a banner first.
+# The first line sent through the echo channel. Timing starts only after it has come back, so that a banner from the
+# login shell is skipped.
 TOKEN = b"k8n-cluster-echo\n"
 
 
@@ -124,7 +125,8 @@ def judge(
     problems = []
     if connect is not None and connect > max_connect_seconds:
         problems.append(_slow_connect(connect, max_connect_seconds))
-    # Evaluate only channel round trips: the duration of a whole command includes more than network latency.
+    # Compare with the latency limit only if the round trips were measured through an open SSH channel. The fallback
+    # method times whole commands, which include more than network latency.
     if rtt and measured.method == "channel" and rtt["median"] > max_rtt_ms:
         problems.append(_high_rtt(rtt["median"], max_rtt_ms))
     # A timeout of None or 0 means no limit.

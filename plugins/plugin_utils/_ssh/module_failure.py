@@ -28,7 +28,8 @@ _NO_PYTHON = re.compile(
     r"python[\d.]*'?: (\S+: )?(not found|command not found|No such file or directory)"
     r"|module interpreter '[^']*' was not found"
 )
-# ansible-core's own messages, and the SyntaxError of a Python that is too old to parse ansible-core.
+# Matches the errors of a host whose Python is too old: ansible-core's own messages, and the SyntaxError of a Python
+# that cannot parse ansible-core.
 _OLD_PYTHON = re.compile(r"requires a minimum of Python|Ansible requires Python|^SyntaxError: ")
 # Python's errors if Ansible has no directory or disk space to unpack a module.
 _NO_SPACE = re.compile(r"No usable temporary directory|No space left on device")

@@ -15,7 +15,8 @@ from typing import Any
 from .._text.outside import printable
 from .interpreter import FACT
 
-# Ansible turns facts into variables, and acts on the other keys or prints them as its own output.
+# The result keys that Ansible acts on: it turns facts into variables, changes its inventory for add_host and add_group,
+# and prints the rest as its own output.
 _ACTED_ON = (
     "ansible_facts",
     "warnings",
@@ -25,7 +26,8 @@ _ACTED_ON = (
     "add_group",
     "diff",
 )
-# Keys that only the control node may set, based on the host's measurements.
+# Result keys that a host must not return. Only the control node sets them, after it has evaluated the host's
+# measurements.
 _OURS = ("problems", "fix")
 _MOST_WARNINGS = 20
 _LONGEST = 500

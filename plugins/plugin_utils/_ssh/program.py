@@ -28,7 +28,8 @@ from .latency import TOKEN, ChannelError, ping_pong
 
 _PROBE = f"{boot.PACKAGE}.probe"
 _MOST_ANSWER = 2**20
-# Printed after any output of the login shell, so that unexpected output from Python itself can be detected.
+# A marker that the remote command prints just before it starts Python. Output before it comes from the login shell and
+# is skipped; unexpected output after it comes from Python and is an error.
 _MARK = "k8n-cluster-python"
 _MARK_LINE = re.compile(rb"k8n-cluster-python (/.*)\n")
 _START_SECONDS = 30.0
@@ -40,11 +41,12 @@ def _sources() -> dict[str, str]:
     above = boot.PACKAGE.rpartition(".")[0]
     files = {f"{boot.PACKAGE}.{path.stem}": path for path in folder.glob("[!_]*.py")}
     files.update((f"{above}.{path.stem}", path) for path in folder.parent.glob("_*.py"))
-    del files[f"{above}._peer_agent"]  # a standalone program, and a fifth of the total size
+    del files[f"{above}._peer_agent"]  # not needed by node_probe, and a fifth of the total size
     return {name: path.read_text(encoding="utf-8") for name, path in sorted(files.items())}
 
 
-# Packed once, when the action plugin is loaded, instead of in every worker process.
+# The packed source code that is sent to each host. It is built at import, so that forked workers inherit it instead of
+# each building it again.
 PROGRAM = boot.pack(_sources())
 
 

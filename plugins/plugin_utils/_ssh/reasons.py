@@ -29,8 +29,9 @@ from .._text.outside import printable
 
 _FILE = "With FILE replaced by the path in the message"
 _KEY = "With FILE replaced by your private key"
-# In these commands, {address}, {login} and {user} are filled in from the inventory. A path from ssh's output is never
-# put into a command, because the host could have printed that line.
+# The commands that add a host key to known_hosts. In the commands of this file, {address}, {login} and {user} are
+# filled in from the inventory. A path from ssh's output is never put into a command, because the host could have
+# printed that line.
 ADD_KEY = (
     on_control_node(
         "ansible-playbook k8n.cluster.init -e k8n_dir=. -e k8n_trust_host_keys=true",
@@ -38,7 +39,8 @@ ADD_KEY = (
     ),
     on_control_node("ssh {address}", purpose="Elsewhere"),
 )
-# A cluster directory has its own known_hosts file, which a manual ssh login does not update.
+# The commands that replace a changed host key. A cluster directory needs separate ones, because it has its own
+# known_hosts file, which a manual ssh login does not update.
 REPLACE_KEY = (
     on_control_node("ssh-keygen -R {address} -f known_hosts", purpose="In a cluster directory"),
     ADD_KEY[0],
@@ -46,7 +48,8 @@ REPLACE_KEY = (
     ADD_KEY[1],
 )
 CHANGED = "REMOTE HOST IDENTIFICATION HAS CHANGED"
-# Try both unit names, because an unreachable host cannot be asked which one it uses.
+# The command that starts the SSH server. It tries both unit names, because the host is unreachable and its distribution
+# therefore unknown.
 _START = "systemctl enable --now ssh || systemctl enable --now sshd"
 _ONE_KEY = [on_control_node("ssh-add -D && ssh-add FILE", purpose=_KEY)]
 _CHMOD = [on_control_node("chmod 600 FILE", purpose=_FILE)]
@@ -304,9 +307,10 @@ _ELSE = Cause(
     ),
 )
 
-# ssh prints this peer for a connection through a proxy command, which means a jump host.
+# ssh names the peer "UNKNOWN port 65535" if it connects through a proxy command, so this text shows that a jump host is
+# in use.
 _THROUGH_A_PROGRAM = re.compile(r"UNKNOWN port 65535")
-# The user@host prefix of the target host, which our message already names.
+# Matches the "user@host: " before ssh's "Permission denied". It is removed because our message already names the login.
 _LOGIN = re.compile(r"^\S+@\S+: (?=Permission denied)")
 
 
@@ -335,7 +339,10 @@ def filled(fix: str, address: str, user: str | None = None) -> Fix:
 
 
 def with_key(fix: Fix, found: Reason, key_file: str) -> Fix:
-    """Replace FILE in the fix with the configured private key, unless the error may be about another key."""
+    """Replace the placeholder FILE in the fix's commands with `key_file`, the configured private key.
+
+    The fix is returned unchanged if the ssh error in `found` may be about another key.
+    """
     named = any(f"{quote}{key_file}{quote}" in found.text for quote in "'\"")
     only_key = not found.of_jump_host and list(fix.commands) == _ONE_KEY
     if not (named or only_key):

@@ -62,7 +62,10 @@ def command_lines(
 
 
 def joined(texts: Iterable[str]) -> str:
-    """Join texts with spaces, or with newlines if any has several lines, so that no text follows a command."""
+    """Join texts with spaces, or with newlines if any of them has several lines.
+
+    A multi-line text may end in a command, and the next text must not continue on that command's line.
+    """
     texts = list(texts)
     return ("\n" if any("\n" in each for each in texts) else " ").join(texts)
 

@@ -21,7 +21,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 from .fixes import extended
 
 DEFAULT = "default"
-# The origin of a value from a variable whose name is unknown, because ansible-core 2.17 does not report it.
+# The origin to use for a setting that comes from an Ansible variable of unknown name. ansible-core 2.17 does not report
+# the name.
 A_VARIABLE = "a variable of the host"
 # ansible-config's origin prefixes for a variable, an environment variable and a command-line option.
 _VARIABLE, _ENVIRONMENT, _OPTION = "var", "env", "cli"
@@ -55,7 +56,10 @@ def place(origin: str, key: Key) -> str:
 
 
 def change(origin: str, key: Key, text: str) -> str:
-    """Return advice to change the setting to `text` at its origin, without a final period. It may be a Fix."""
+    """Return advice on how to set a setting to the value `text` in the place that `origin` names.
+
+    The advice has no final period. For an environment variable, it is a Fix with an export command.
+    """
     kind, name = _parts(origin)
     if kind == _ENVIRONMENT:
         return Fix(
@@ -75,7 +79,7 @@ def change_or_run_with(origin: str, key: Key, option: str, text: str) -> str:
     if _parts(origin)[0] == _OPTION:
         return run[0].upper() + run[1:]
     done = change(origin, key, text)
-    # A variable has higher precedence than a command-line option.
+    # Do not offer the command-line option if a variable holds the setting, because the variable would override it.
     return done if of_variable(origin) else extended(done, f", or {run}")
 
 

@@ -22,7 +22,8 @@ from collections.abc import Set as AbstractSet
 from pathlib import Path
 
 _MOST_TEXT = 2000
-# No spaces, quotes, or shell or template metacharacters, and no leading "-" that would make it an option.
+# Matches a string that is safe in a command: no spaces, quotes, or shell or template metacharacters, and no leading "-"
+# that would make it an option.
 _WORD = re.compile(r"[A-Za-z0-9/][A-Za-z0-9._/:=@-]*")
 _SHOWN = 60
 # Limits for user input, whether handwritten or generated. A thousand hosts with ten variables each stay below them.
@@ -116,10 +117,11 @@ def _pieces(value: object, longest: int, depth: int = 0) -> Iterator[str]:
             yield from _pieces(each, longest, depth + 1)
         yield end
     elif isinstance(value, int) and not isinstance(value, bool):
-        # repr() fails above 4300 digits, but a hexadecimal literal in the input can produce such a number.
+        # Show a huge integer in hexadecimal. repr() raises ValueError above 4300 digits, and a hexadecimal literal in
+        # the input can produce such a number.
         yield repr(value) if value.bit_length() <= 4 * longest else hex(value)
     elif is_vaulted(value):
-        # Its repr() would reveal the secret.
+        # The repr() of a vault-encrypted value would reveal the secret, so describe it instead.
         yield "a value that is encrypted with ansible-vault"
     else:
         yield repr(value)
@@ -128,7 +130,8 @@ def _pieces(value: object, longest: int, depth: int = 0) -> Iterator[str]:
 def bounded(value: object) -> None:
     """Raise OutsideError if `value` is too large or too deeply nested to traverse, or contains itself.
 
-    Nested YAML aliases can expand a few lines exponentially, so a shared value counts once per reference.
+    A list or mapping that is referenced several times counts each time, because nested YAML aliases let a few lines
+    expand exponentially.
     """
     _count(value, {}, 0)
 

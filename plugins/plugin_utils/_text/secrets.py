@@ -16,8 +16,8 @@ _NAME = re.compile(
     r"pass(word|wd|phrase|\b|_)|pwd|secret|token|credential|private|api_?key|_key\b|\bkey\b|vault|authorization$",
     re.I,
 )
-# Credentials in a URL, in any variable (such as http_proxy). Match up to the last @ before the path, because they may
-# contain an @ themselves.
+# Matches the credentials in a URL, such as that of http_proxy. The match extends to the last @ before the path, because
+# a password may itself contain an @.
 _LOGIN = re.compile(r"""([A-Za-z][A-Za-z0-9+.-]*)://([^\s/?#'"]*)@""")
 _WHOLE_LOGIN = re.compile(r"\s*([A-Za-z][A-Za-z0-9+.-]*)://([^/]+)@", re.DOTALL)
 # With these schemes a bare user name, such as git@, is not a secret.

@@ -16,7 +16,7 @@ from .outside import show
 
 _NAMED = 3
 
-# Longer strings get no spelling suggestion.
+# The maximum length of a misspelled word for which did_you_mean() makes a suggestion.
 _LONGEST_WORD = 60
 
 

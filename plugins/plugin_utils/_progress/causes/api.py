@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Errors that name their cause: responses of the API server and etcd, and failed TLS handshakes."""
+"""Known errors from the API server, from etcd and from TLS handshakes, with their explanations and fixes."""
 
 from __future__ import annotations
 

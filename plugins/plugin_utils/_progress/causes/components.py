@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Components that did not start or respond. The output rarely says why, so the fixes show where to look."""
+"""Known failures of components that did not start or respond.
+
+The task's output rarely shows why, so the fixes tell the user which logs to read.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 
 from .model import PREFLIGHT, VERIFY, Known, journal
 
-# Kubespray runs this task if kubeadm has run before.
+# A pattern for the name of the Kubespray task that waits for the control plane nodes to be Ready. That task runs only
+# if kubeadm has run before.
 NODES_READY = r"wait for new control plane nodes to be ready"
 _API_LOG = Fix(
     "Read the logs of the API server and the kubelet, and check that etcd is healthy.",

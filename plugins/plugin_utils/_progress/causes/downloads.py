@@ -16,7 +16,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 
 from .model import CLOCK, Known
 
-# In other roles, the same errors come from the cluster itself.
+# A pattern for the paths of the Kubespray roles that download something. The table applies only to these roles:
+# elsewhere, the same network errors come from the cluster and not from a download server.
 ROLES = (
     r"roles/(download|container-engine|bootstrap[_-]os|system_packages|kubernetes/preinstall/tasks|helm-apps"
     r"|kubernetes-apps/helm)/"

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""An entry of the tables of known failures, and the commands that several entries share."""
+"""The class Known, which describes a known cause of a task failure, and commands that several fixes share."""
 
 from __future__ import annotations
 
