@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.module_result imp
 
 
 class ActionModule(CheckAction):
-    """Run the module of the same name as the SSH user, with the host name from the inventory."""
+    """Run the hostname_check module as the SSH user, with the host name from the inventory."""
 
     options: ClassVar = {**HOSTNAME, **FAIL}
 

@@ -173,7 +173,10 @@ class ActionModule(CheckAction):
     def _look_with(
         self, method: str, options: dict[str, Any], variables: dict[str, Any], wants: dict[str, Any]
     ) -> tuple[dict[str, Any], list[Problem]]:
-        """As _look(), for su, doas and others: the probe can only run sudo, so Ansible escalates."""
+        """Measure the latency and probe the host, with a become method other than sudo, such as su or doas.
+
+        The probe can only call sudo itself, so Ansible's become plugin runs it as root instead.
+        """
         try:
             latency, problems = self.latency(options["latency"])
         except ShellError as exc:
@@ -230,7 +233,7 @@ class ActionModule(CheckAction):
         return {name: value for name, value in values.items() if value is not None}
 
     def _own_settings(self, variables: dict[str, Any], own: dict[str, Any]) -> dict[str, Any]:
-        """Return the per-host settings as strings. A setting that depends on facts is None."""
+        """Return this host's values of the Kubespray variables in PER_HOST as strings, or None if one needs facts."""
         values = {
             name: "" if own[name] is None else self.value(variables, name)
             for name in prerequisites.PER_HOST

@@ -29,7 +29,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.options imp
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_inventory/quorum."""
+    """Action plugin whose logic is in plugin_utils/_inventory/quorum."""
 
     spec: ClassVar = {
         "members": {"type": "list", "elements": "str"},
@@ -66,7 +66,8 @@ class ActionModule(ControllerAction):
         advice = (
             _quorum_check.placed(option, best.members, None if by_list else group) if best else None
         )
-        # The pin applies only to the inventory's members, not to those given as an argument.
+        # k8n_etcd_pin has the inventory settings that keep the current etcd members in place. It is irrelevant if the
+        # task names other members in its `members` argument.
         pin = None if arguments["members"] else hostvars[members[0]].get("k8n_etcd_pin")
         judged = Judged().add(
             OF_QUORUM,

@@ -13,7 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.module_result imp
 
 
 class ActionModule(CheckAction):
-    """Run the module of the same name as the SSH user, with the settings that only the control node knows."""
+    """Run the sudo_check module as the SSH user, passing it Ansible's become settings for the host."""
 
     options: ClassVar = {**SUDO, **FAIL}
 

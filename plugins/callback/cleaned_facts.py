@@ -60,7 +60,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import cleane
 
 
 class CallbackModule(CallbackBase):
-    """Enable the cache at the start of a play. The work happens where Ansible reads facts."""
+    """Patch ansible-core at the start of a play, so that it caches the variables made from a host's facts."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"

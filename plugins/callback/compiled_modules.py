@@ -59,7 +59,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import compil
 
 
 class CallbackModule(CallbackBase):
-    """Enable the speed-up. The work happens where modules are packed and unpacked."""
+    """Patch how ansible-core packs modules, so that a host compiles each of their files only once."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"

@@ -71,7 +71,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
 
 
 class CallbackModule(CallbackBase):
-    """Enable the cache, and update it before each task. The work happens where templates are compiled."""
+    """Patch ansible-core to cache compiled templates, and update that cache before each task."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"

@@ -64,7 +64,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import groupe
 
 
 class CallbackModule(CallbackBase):
-    """Enable the speed-up. The work happens where the strategy starts its workers."""
+    """Patch Ansible's strategy, so that it forks the worker processes of a task together."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"

@@ -95,7 +95,7 @@ _WIDEST = 100
 
 
 class CallbackModule(CallbackBase):
-    """Send each event to a Run, for display, and to Ansible's default callback, which writes the log."""
+    """Pass each event to the progress display (`Run`), and to Ansible's default callback for the log file."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "stdout"
@@ -105,7 +105,8 @@ class CallbackModule(CallbackBase):
         call = _call()
         live = (
             is_live(sys.stdout, dict(os.environ))
-            # --step and the task debugger prompt the user without any callback event.
+            # --step and the task debugger prompt the user without a callback event, so a live progress line would
+            # overwrite their prompts.
             and not context.CLIARGS.get("step")
             and not C.ENABLE_TASK_DEBUGGER
         )
@@ -140,7 +141,8 @@ class CallbackModule(CallbackBase):
             call,
             family,
             report,
-            # An operation announces its steps and nodes itself.
+            # Do not print progress messages in a step of a plan: the parent run of apply already announces each step
+            # and node.
             None if live or command.STEP in os.environ else self._say,
             columns,
         )
@@ -278,7 +280,8 @@ class CallbackModule(CallbackBase):
         self._screen.stop()
         self._log_display.echo = self._verbose()
         self._log_display.display(summary.slowest(self._run.state))
-        # Defer the summary to the parent only after a normal end: an interrupted parent may have exited already.
+        # A child run hands its summary to the parent run to print, but only if it ended normally (it has `stats`).
+        # After an interruption, the parent may have exited already.
         waits = self._family.summary_waits and stats is not None
         closing = self._run.closing(
             stats, [] if waits else [*self._screen.recent], fix_options.added

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-# For plugins that change nothing.
+# The attributes of plugins that change nothing.
 _UNCHANGING = r"""
 attributes:
   check_mode:
@@ -28,7 +28,7 @@ _PLATFORM = r"""
     description: Supported operating systems of the target hosts.
     support: full
     platforms: """
-# For modules that change a host. Each module can override its check mode support.
+# The attributes of modules that change a host. A module can override the check mode support stated here.
 _CHANGING = r"""
 attributes:
   check_mode:
@@ -53,8 +53,9 @@ _OF_CHECKS = r"""
 class ModuleDocFragment:
     """The attribute descriptions and support levels for four kinds of module."""
 
-    # These are annotated because ansible-test's yamllint expects any plain assignment here to be a literal.
-    # For a read-only plugin that runs only on the control node.
+    # DOCUMENTATION is for a read-only plugin that runs only on the control node.
+    # These constants have type annotations because ansible-test's yamllint expects an unannotated one to be a string
+    # literal.
     DOCUMENTATION: str = f"{_UNCHANGING}{_ACTION}{_PLATFORM}all"
     # For a read-only module that runs on a host.
     HOST: str = f"{_UNCHANGING}{_PLATFORM}posix"

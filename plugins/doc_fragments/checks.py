@@ -144,7 +144,10 @@ _CONTROL_TEXT = """
 
 
 def _of_probe(text: str) -> str:
-    """Adapt option text for node_probe: replace each default with the threshold that its comment names."""
+    """Adapt the documentation of a check's options for node_probe, where thresholds supply the defaults.
+
+    For example, the line "default: 2.0 # sudo_seconds" becomes a sentence that refers to the threshold sudo_seconds.
+    """
     named = r"    - (.*\n)  type: float\n  default: \S+  # (\w+)\n"
     return re.sub(
         named,
@@ -163,7 +166,7 @@ def _suboptions(name: str, description: str, text: str) -> str:
 
 
 class ModuleDocFragment:
-    """Fragments that reuse one text per option, both as an option and as a suboption."""
+    """Doc fragments that describe each option once, for its own module and as a suboption of node_probe."""
 
     DOCUMENTATION = r"""
 options:
@@ -176,7 +179,8 @@ options:
     default: true
 """
 
-    # These are annotated because ansible-test's yamllint expects any plain assignment here to be a literal.
+    # These constants have type annotations because ansible-test's yamllint expects an unannotated one to be a string
+    # literal.
     SUDO: str = _options(_SUDO)
     HOSTNAME: str = _options(_HOSTNAME)
     LATENCY: str = _options(_LATENCY + _RECONNECT.format(default="true"))

@@ -28,9 +28,13 @@ _CERTIFICATES = r"""
 
 
 class ModuleDocFragment:
-    """DOCUMENTATION has all three options, PROGRAMS only bin_dir, and LOGIN also kube_config_dir."""
+    """Doc fragments for the directory options.
 
-    # These are annotated because ansible-test's yamllint expects any plain assignment here to be a literal.
+    PROGRAMS documents bin_dir, LOGIN adds kube_config_dir, and DOCUMENTATION adds kube_cert_dir as well.
+    """
+
+    # These constants have type annotations because ansible-test's yamllint expects an unannotated one to be a string
+    # literal.
     DOCUMENTATION: str = f"{_BIN}{_CONFIG}{_CERTIFICATES}"
     PROGRAMS: str = _BIN
     LOGIN: str = f"{_BIN}{_CONFIG}"

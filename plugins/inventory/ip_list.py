@@ -323,7 +323,8 @@ try:
 
     _SHOWS_LINES = True
 except ImportError:  # ansible-core before 2.19
-    # In those versions, every string is a template unless marked unsafe, and warnings are reflowed into one paragraph.
+    # Before 2.19, every string is a template unless marked unsafe, so trust_as_template has nothing to do. Those
+    # versions also reflow a multi-line warning into one paragraph.
     _SHOWS_LINES = False
 
     def trust_as_template(value: str) -> str:
@@ -349,7 +350,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         if path.endswith(SUFFIXES):
             return True
         if path.endswith((".yml", ".yaml")) and self._is_named_in(path):
-            # Ansible itself would only say that the file could not be verified.
+            # Explain the wrong file name, because Ansible itself would only report that the file could not be verified.
             self.display.warning(
                 f"{path} is for {self.NAME}, which reads only files whose names end in"
                 f" {' or '.join(SUFFIXES)}; rename it"
@@ -425,8 +426,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
     def _fill(self, cluster: Cluster) -> None:
         constructed = [self.get_option(key) for key in ("compose", "groups", "keyed_groups")]
         if any(constructed):
-            # A strict expression may fail for any host. Do a dry run first, so that a failure does not leave the real
-            # inventory half filled.
+            # With `strict`, an expression in compose, groups or keyed_groups may fail for any host. Evaluate them on a
+            # scratch inventory first, so that a failure does not leave Ansible's inventory half filled.
             real = self.inventory
             self.inventory = self._rehearsal(cluster)
             try:
@@ -491,10 +492,10 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
             self._add_host_to_keyed_groups(self.get_option("keyed_groups"), {}, host.name, strict)
 
 
-@lru_cache(maxsize=1024)  # each address recurs three times, and each zone name once per host
+@lru_cache(maxsize=1024)  # each host's address is passed three times, and a zone name once per host
 def _trusted(value: object) -> object:
-    """Mark a string from this plugin as trusted. Each is validated or built here, so it holds no template.
+    """Mark a string as trusted for templating. This plugin has validated or built it, so it holds no template.
 
-    Without the mark, ansible-inventory would print it as {"__ansible_unsafe": ...}.
+    Without the mark, ansible-inventory would print the string as {"__ansible_unsafe": ...}.
     """
     return trust_as_template(value) if isinstance(value, str) else value

@@ -244,7 +244,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host.probe import pro
 
 
 def main() -> None:
-    """Take the host-side measurements. The action plugin adds its own, and evaluates them all."""
+    """Take the measurements on the host. The action plugin adds the SSH latency, and evaluates them all."""
     module = AnsibleModule(argument_spec={**PROBE, **PROBE_CONTROL}, supports_check_mode=True)
     program = base64.b64decode(module.params["control"].pop("program"))
     found = probe({**module.params, "remote_tmp": module._remote_tmp}, program)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Take an etcd snapshot at the end of an operation."""
+"""Take an etcd snapshot after a run of apply, deploy or restore has changed the cluster."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _ENABLED = "k8n_snapshot_after_change"
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_execution/closing."""
+    """Action plugin whose logic is in plugin_utils/_execution/closing."""
 
     spec: ClassVar = {
         "operation": {"type": "str", "required": True, "choices": ["apply", "deploy", "restore"]},
@@ -39,7 +39,8 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         options = Options(task_vars["groups"], task_vars["hostvars"])
-        # A child run takes no snapshot, because its parent takes one at the end.
+        # Take no snapshot if another playbook of this collection started this run (it sets the environment variable
+        # INHERITED), because that playbook takes one when it ends. A run with --limit takes none either.
         is_part = INHERITED in os.environ or context.CLIARGS.get("subset")
         if is_part or self._task.check_mode or not (options.inventory_dir / deployed.FILE).exists():
             return {"taken": False}

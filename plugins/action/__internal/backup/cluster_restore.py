@@ -44,7 +44,7 @@ _DATA = "k8n_restore_data"
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_lifecycle/recovery/restore."""
+    """Action plugin whose logic is in plugin_utils/_lifecycle/recovery/restore."""
 
     spec: ClassVar = {
         "snapshot": {"type": "raw", "required": True},

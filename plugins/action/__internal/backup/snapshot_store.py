@@ -38,7 +38,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import som
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_files/snapshots."""
+    """Action plugin whose logic is in plugin_utils/_files/snapshots."""
 
     spec: ClassVar = {
         "state": {

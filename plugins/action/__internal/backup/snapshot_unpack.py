@@ -35,7 +35,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import vali
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_files/snapshots/cluster_files."""
+    """Action plugin whose logic is in plugin_utils/_files/snapshots/cluster_files."""
 
     spec: ClassVar = {
         "snapshot": {"type": "str", "required": True},

@@ -24,7 +24,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import cou
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_batches/answers."""
+    """Action plugin whose logic is in plugin_utils/_batches/answers."""
 
     spec: ClassVar = {
         "results": {"type": "dict", "required": True},
@@ -42,7 +42,7 @@ class ActionModule(ControllerAction):
         hosts = {}
         for host in task_vars["ansible_play_hosts"]:
             results = {name: each.get(host) for name, each in found.items()}
-            # Skip a host that failed before it was probed. The merge reports it as missing.
+            # Skip a host that failed before its checks ran. k8n.cluster.merge then reports that host as missing.
             if all(isinstance(each, Mapping) for each in results.values()):
                 its = task_vars["hostvars"][host]
                 address = quorum.address_of(Settled(its))
@@ -52,7 +52,8 @@ class ActionModule(ControllerAction):
             say("\nBatch results are not saved in check mode.\n")
             return {"path": None}
         text = answers.text(arguments["started"], datetime.now(timezone.utc), hosts)
-        # merge asks to repeat a batch whose file is damaged, so keep a copy of that file and continue.
+        # If the existing results file is damaged, adopt=True keeps a copy of it and writes a new one instead of
+        # failing. k8n.cluster.merge tells the user to rerun such a batch, so the rerun must succeed.
         answers.STATE.write(path.parent, text, adopt=True)
         say(
             f"\nThe results of {counted(len(hosts))} are in {path}; k8n.cluster.merge evaluates them.\n"

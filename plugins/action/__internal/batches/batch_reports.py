@@ -27,7 +27,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import Mis
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_batches/batches."""
+    """Action plugin whose logic is in plugin_utils/_batches/batches."""
 
     spec: ClassVar = {"src": {"type": "path", "required": True}}
 
@@ -40,7 +40,8 @@ class ActionModule(ControllerAction):
             for host in _groups.hosts(task_vars["groups"])
         }
         folder = Path(arguments["src"]).absolute()
-        # The in-memory fact cache gets its own error message below.
+        # With the in-memory fact cache, the facts that the batches gathered are gone. Skip the comparison of facts,
+        # because a more helpful error for that case is raised below.
         memory = C.CACHE_PLUGIN == "memory"
         gathered = None if memory else lambda host: answers.gathered(hostvars[host])
         try:

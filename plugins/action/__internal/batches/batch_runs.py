@@ -31,7 +31,7 @@ _OWN = "k8n.cluster"
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_batches/transport/runners."""
+    """Action plugin whose logic is in plugin_utils/_batches/transport/runners."""
 
     _supports_check_mode = False
     spec: ClassVar = {
@@ -79,7 +79,8 @@ class ActionModule(ControllerAction):
         return {"changed": True, "without_report": len(said)}
 
     def _given(self, with_cache: bool) -> payload.Given:
-        # Forward only environment variables: cache settings in ansible.cfg are sent with that file.
+        # The runner machines receive ansible.cfg, including its fact cache settings. Only the cache settings in
+        # ANSIBLE_CACHE_* environment variables must be forwarded separately.
         prefixes = ("ANSIBLE_CACHE_",) if with_cache else ()
         play = self._play_context
         return inherited.given(self._loader, play.password, play.become_pass, prefixes)

@@ -25,12 +25,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import spli
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.playbooks import before_batches
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
-# Ansible splits --limit at spaces, commas, colons and brackets, and -e values at braces and dollar signs.
+# The characters allowed in the path of the batch directory, which is passed in --limit and -e. Ansible splits --limit
+# at spaces, commas, colons and brackets, and -e values at braces and dollar signs.
 _PATH = re.compile(r"[\w./@%+~-]+")
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_inventory/split."""
+    """Action plugin whose logic is in plugin_utils/_inventory/split."""
 
     spec: ClassVar = {
         "size": {"type": "int"},
@@ -74,7 +75,7 @@ class ActionModule(ControllerAction):
             )
         if self._play_context.check_mode:
             return "Nothing is written in check mode."
-        # If the user has configured a persistent fact cache, the batches share that one.
+        # The batches need a shared fact cache. Set one up only if the user has not configured a persistent cache.
         memory = C.CACHE_PLUGIN == "memory"
         environment = _files.shared_facts(playbook, folder) if memory else {}
         inventories = context.CLIARGS["inventory"]

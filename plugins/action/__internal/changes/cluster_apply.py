@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent impo
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_execution/runs."""
+    """Action plugin whose logic is in plugin_utils/_execution/runs."""
 
     spec: ClassVar = {"path": {"type": "path", "required": True}}
 

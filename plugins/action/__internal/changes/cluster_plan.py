@@ -24,7 +24,7 @@ display = Display()
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_lifecycle."""
+    """Action plugin whose logic is in plugin_utils/_lifecycle."""
 
     spec: ClassVar = {
         "probes": {"type": "dict", "required": True},

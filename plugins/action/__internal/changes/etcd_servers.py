@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Update the API server's etcd endpoints, ignoring any facts that the module returns."""
+"""Update the API server's etcd endpoints."""
 
 from __future__ import annotations
 
@@ -10,4 +10,4 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._host_module import Ho
 
 
 class ActionModule(HostModule):
-    """Run the module of the same name on the host."""
+    """Run the etcd_servers module on the host, and drop any Ansible facts from its untrusted result."""

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compute the expected live state of each setting."""
+"""For each changed Kubespray variable, compute what the hosts and the cluster should show once it applies."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_lifecycle/effects/expectations."""
+    """Action plugin whose logic is in plugin_utils/_lifecycle/effects/expectations."""
 
     spec: ClassVar = {
         "settings": {"type": "raw", "required": True},

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check whether settings are in effect on a host, sending it only its own checks."""
+"""Check whether changed Kubespray variables have taken effect on a host."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.mod
 
 
 class ActionModule(ControllerAction):
-    """Run the module of the same name with this host's part of the settings_expected result."""
+    """Run the settings_probe module with only those checks from settings_expected that concern this host."""
 
     _requires_connection = True
     spec: ClassVar = {

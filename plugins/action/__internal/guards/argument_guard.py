@@ -23,7 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import p
 
 
 class ActionModule(ControllerAction):
-    """Run the module of the same name with the arguments from plugin_utils/_kubespray/settings/arguments."""
+    """Run the argument_guard module with the arguments from plugin_utils/_kubespray/settings/arguments."""
 
     _requires_connection = True
     spec: ClassVar = PROGRAMS

@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_lifecycle/guard."""
+    """Action plugin whose logic is in plugin_utils/_lifecycle/guard."""
 
     spec: ClassVar = {"states": {"type": "raw", "required": True}}
     results_of_hosts = ("states",)

@@ -31,7 +31,7 @@ _COMMAND_SECONDS = 60
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_execution/lock."""
+    """Action plugin whose logic is in plugin_utils/_execution/lock."""
 
     _requires_connection = True
     spec: ClassVar = {
@@ -75,7 +75,7 @@ class ActionModule(ControllerAction):
                 f"{host} still runs {named(running)}. Waiting up to {orphans.WAIT_SECONDS} s."
             )
 
-        # Later plays report an unreachable host.
+        # Ignore an unreachable host here, because the plays that follow report it.
         with suppress(lease.HostError):
             if running := orphans.wait(self._execute, since, waiting):
                 raise RefusedError(
@@ -89,7 +89,8 @@ class ActionModule(ControllerAction):
         task_timeout = signal.alarm(_COMMAND_SECONDS)
         try:
             result = self._low_level_execute_command(command, sudoable=False)
-            # Close the connection: the lock keeper is a forked process, and cannot share it with this one.
+            # Close the SSH connection. A process that renews the lock is forked later, and two processes cannot share
+            # one connection.
             self._connection.close()
         except (AnsibleError, OSError) as exc:
             raise lease.HostError(printable(" ".join(str(exc).split()))) from exc
@@ -104,9 +105,9 @@ class ActionModule(ControllerAction):
 
 
 def _interrupted(task_vars: dict[str, Any]) -> int:
-    """Return the start time of the oldest unfinished run, or 0."""
+    """Return when the oldest unfinished run of up, apply, maintain or restore started, or 0 if there is none."""
     for host in groups.hosts(task_vars["groups"])[:1]:
-        # The operation itself reports a damaged record.
+        # Ignore a damaged .k8n/operation.json here: up, apply, maintain and restore report it when they read it.
         with suppress(StateError):
             record = operation.read(Path(str(task_vars["hostvars"][host].get("inventory_dir"))))
             times = (
@@ -118,6 +119,7 @@ def _interrupted(task_vars: dict[str, Any]) -> int:
 
 
 def _timed_out(_number: int, _frame: object) -> None:
-    # Rearm the alarm, because the ssh plugin's retry loop catches the first exception.
+    # Ansible's ssh plugin catches the exception below and retries the command, so schedule another alarm to interrupt
+    # the retry too.
     signal.alarm(1)
     raise lease.HostError(f"no response within {_COMMAND_SECONDS} s")

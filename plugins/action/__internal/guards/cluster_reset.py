@@ -29,7 +29,7 @@ display = Display()
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_lifecycle/reset."""
+    """Action plugin whose logic is in plugin_utils/_lifecycle/reset."""
 
     spec: ClassVar = {"settings": {"type": "raw", "required": True}}
     results = ("settings",)

@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.fixes import pri
 
 
 class ActionModule(ControllerAction):
-    """Build a Fix from the task's arguments, and fail with it."""
+    """Fail with the task's `msg`, and print its `commands` in a form that the user can paste."""
 
     spec: ClassVar[dict[str, Any]] = {
         "msg": {"type": "str", "required": True},

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Stop a run of Kubespray that would replace the keys or the etcd of an existing cluster."""
+"""Stop a Kubespray run that would recreate the CAs, the keys or the etcd data of an existing cluster."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._live.installed import
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_lifecycle/recovery/identity."""
+    """Action plugin whose logic is in plugin_utils/_lifecycle/recovery/identity."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},

@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_lifecycle/risks/cert_manager."""
+    """Action plugin whose logic is in plugin_utils/_lifecycle/risks/cert_manager."""
 
     _requires_connection = True
     spec: ClassVar = LOGIN
@@ -38,7 +38,8 @@ class ActionModule(ControllerAction):
     def _may_exist(self, name: str, arguments: dict[str, Any]) -> bool:
         """Return whether the namespace may exist.
 
-        An unreachable API counts as yes, since it may be back when Kubespray deletes the namespace.
+        If the API server is unreachable, return True: it may be reachable again by the time Kubespray deletes the
+        namespace.
         """
         kubeconfig = f"{arguments['kube_config_dir']}/admin.conf"
         query = [

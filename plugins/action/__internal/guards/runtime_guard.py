@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import s
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_lifecycle/risks/runtimes."""
+    """Action plugin whose logic is in plugin_utils/_lifecycle/risks/runtimes."""
 
     _requires_connection = True
     spec: ClassVar = {

@@ -29,7 +29,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_kubespray/bundle."""
+    """Action plugin whose logic is in plugin_utils/_kubespray/bundle."""
 
     _supports_check_mode = False
     spec: ClassVar = {

@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.module_failure im
 
 
 class ActionModule(ControllerAction):
-    """Run the module of the same name with the list from plugin_utils/_kubespray/settings/host_downloads."""
+    """Run the download_probe module with the list from plugin_utils/_kubespray/settings/host_downloads."""
 
     _requires_connection = True
     spec: ClassVar = {"fetch": {"type": "bool", "default": False}}

@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_kubespray/settings/etcd_signing."""
+    """Action plugin whose logic is in plugin_utils/_kubespray/settings/etcd_signing."""
 
     sees_facts = True
 

@@ -30,7 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_kubespray/assertions."""
+    """Action plugin whose logic is in plugin_utils/_kubespray/assertions."""
 
     spec: ClassVar = {
         "playbook": {"type": "str"},
@@ -46,7 +46,7 @@ class ActionModule(ControllerAction):
         if isinstance(before, dict) and "gates" in before and before.get("requests") == {}:
             return {key: before[key] for key in ("kubespray_version", "gates", "requests")}
         variables = self._task.get_variable_manager()
-        # Enable caching: every host renders the same few hundred templates.
+        # Enable the caches of the speed-up callbacks, because every host renders the same few hundred templates.
         if _is_on("compiled_templates"):
             compiled_templates.enable()
         if _is_on("loaded_filters"):
@@ -60,7 +60,8 @@ class ActionModule(ControllerAction):
             if root is None:
                 raise collection.KubesprayError(collection.not_installed())
             kubespray = collection.read(root)
-            # Use extra variables only, because Ansible selects the imported playbook before it loads any others.
+            # Read k8n_playbook from the extra variables only. The real run does the same, because Ansible resolves
+            # import_playbook before it loads inventory variables.
             extra_vars = load_extra_vars(self._loader)
             playbook = arguments["playbook"] or str(extra_vars.get("k8n_playbook") or "cluster")
             flow = reader.read(root, playbook, self._task.get_play().vars)
@@ -77,7 +78,7 @@ class ActionModule(ControllerAction):
 
 
 def _is_on(speed_up: str) -> bool:
-    """Return the `enabled` option of a speed-up callback. The audit honors it even if the callback is not loaded."""
+    """Return the `enabled` option of the callback named `speed_up`, even if this run has not loaded it."""
     callback = callback_loader.get(f"{OWN_COLLECTION}.{speed_up}")
     callback.set_options()
     return bool(callback.get_option("enabled"))

@@ -37,7 +37,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import cou
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_kubespray/collection."""
+    """Action plugin whose logic is in plugin_utils/_kubespray/collection."""
 
     spec: ClassVar = {"read_only": {"type": "bool", "default": False}}
 

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Derive ignore_assert_errors from the audit of Kubespray's checks and the waivers, and print both."""
+"""Decide the value of Kubespray's ignore_assert_errors, and print the reasons.
+
+The decision depends on which of Kubespray's assertions fail, and on which failures the user has waived.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import cou
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_kubespray/assertions."""
+    """Action plugin whose logic is in plugin_utils/_kubespray/assertions."""
 
     spec: ClassVar = {
         "audit": {"type": "dict", "required": True},
@@ -76,7 +79,8 @@ class ActionModule(ControllerAction):
             refused=bool(mistakes),
             told=told or frozenset(),
         )
-        # Do not print a clean audit again for each step of an operation.
+        # apply evaluates Kubespray's assertions again in each step of a plan. In a step, print the result only if
+        # something is wrong.
         is_routine = STEP in os.environ and not (
             mistakes or any(gate["state"] == "fails" for gate in audit["gates"])
         )

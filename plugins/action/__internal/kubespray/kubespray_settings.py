@@ -45,7 +45,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_kubespray/settings."""
+    """Action plugin whose logic is in plugin_utils/_kubespray/settings."""
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         view = RunView(self, task_vars)
@@ -84,7 +84,8 @@ class ActionModule(ControllerAction):
             judged.join(evaluate.judge(values, misshapen))
             return {**settings, **judged.as_result()}
         except collection.KubesprayError:
-            # controller_check reports this error and its fix.
+            # Return empty settings instead of failing: the controller_check task reports a broken Kubespray
+            # installation, and how to fix it.
             return _nothing()
 
     def _given(

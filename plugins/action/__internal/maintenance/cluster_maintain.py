@@ -42,7 +42,7 @@ display = Display()
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_lifecycle/maintenance."""
+    """Action plugin whose logic is in plugin_utils/_lifecycle/maintenance."""
 
     spec: ClassVar = {
         "report_to": {"type": "path"},
@@ -58,7 +58,7 @@ class ActionModule(ControllerAction):
         if arguments["validate_only"]:
             return {"hosts": []}
         directory = Path(str(task_vars["hostvars"][request.core[0]]["inventory_dir"]))
-        # kubectl and the quorum checks need hosts outside --limit.
+        # Remove --limit from the child runs, because kubectl and the etcd quorum checks run on hosts outside the limit.
         call = runs.caller(
             parent, "k8n.cluster.maintain", directory, without=("subset",), cache_facts=False
         )

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check or replace the kubelet's client certificate, ignoring any facts that the module returns."""
+"""Check or replace the kubelet's client certificate."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._host_module import Ho
 
 
 class ActionModule(HostModule):
-    """Run the module of the same name, and add the host's node name to the result."""
+    """Run the kubelet_login module, and add the host's node name to the result."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None

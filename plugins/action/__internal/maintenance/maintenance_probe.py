@@ -10,4 +10,4 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._host_module import Ho
 
 
 class ActionModule(HostModule):
-    """Run the module of the same name on the host."""
+    """Run the maintenance_probe module on the host, and drop any Ansible facts from its untrusted result."""

@@ -19,7 +19,10 @@ _OVERRIDE = " Fix them, or raise k8n_workload_timeout. To skip one, add: -e k8n_
 
 
 class ActionModule(HostModule):
-    """A module cannot print while it runs, so a short first attempt finds out what to print."""
+    """Run node_drain for a few seconds, print what it still waits for, then run it with the full timeout.
+
+    Two runs are needed because a module cannot print while it runs.
+    """
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None

@@ -21,7 +21,7 @@ _ADDRESSES = ("ip", "ip6", "ansible_host")
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_checks/between_hosts."""
+    """Action plugin whose logic is in plugin_utils/_checks/between_hosts."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
@@ -43,7 +43,8 @@ class ActionModule(ControllerAction):
             {
                 host: _node(task_vars["hostvars"][host], found.get(host))
                 for host in _groups.hosts(groups)
-                # Under --limit, a new host must not take the address or name of one outside the limit.
+                # Include the hosts outside --limit too (except in a batch), to detect a new host that reuses the
+                # address or name of one of them.
                 if host in found or (found and not arguments["batch"])
             },
             () if arguments["batch"] else _groups.hosts(groups, ("kube_control_plane",)),

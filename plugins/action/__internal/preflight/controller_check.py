@@ -13,7 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_checks/control_node."""
+    """Action plugin whose logic is in plugin_utils/_checks/control_node."""
 
     spec: ClassVar = {"probes": {"type": "raw", "default": {}}}
     results_of_hosts = ("probes",)

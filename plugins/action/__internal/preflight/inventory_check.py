@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import vali
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_checks/control_node/inventory and _variables."""
+    """Action plugin whose logic is in plugin_utils/_checks/control_node/inventory and _variables."""
 
     spec: ClassVar = {
         "control_plane": {"type": "bool", "default": True},
@@ -39,7 +39,8 @@ class ActionModule(ControllerAction):
         )
         mistakes += validation.mistakes(self, task_vars, checks=arguments["all_hosts"])
         if mistakes:
-            # Repeat all errors in the task's message, which is all that remains of a run that fails at its first task.
+            # Put every error into the task's failure message too. If a run fails at its first task, that message is the
+            # only record of the errors.
             said = mistakes[0] if len(mistakes) == 1 else bulleted(mistakes)
             raise RefusedError("" if len(mistakes) == 1 else said, " ".join(mistakes))
         first = groups.hosts(task_vars["groups"])[0]

@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.module_failure im
 
 
 class ActionModule(ControllerAction):
-    """Run the module of the same name, and evaluate the result with plugin_utils/_checks/between_hosts/mirror."""
+    """Run the mirror_check module, and evaluate the result with plugin_utils/_checks/between_hosts/mirror."""
 
     _requires_connection = True
     spec: ClassVar = {

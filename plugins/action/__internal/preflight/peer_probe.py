@@ -35,7 +35,7 @@ _VERBOSE = re.compile(rb"-v+")
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_checks/between_hosts."""
+    """Action plugin whose logic is in plugin_utils/_checks/between_hosts."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
@@ -101,7 +101,7 @@ class ActionModule(ControllerAction):
             raise targets.AgentUnavailableError(
                 "the host needs an SSH password and has no open SSH connection"
             )
-        # Drop -v, so that ssh's debug output is not mistaken for the agent's.
+        # Drop -v, so that ssh's debug output is not mistaken for the output of the test program on the host.
         return [word for word in command if not _VERBOSE.fullmatch(word)]
 
 

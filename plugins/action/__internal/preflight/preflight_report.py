@@ -36,13 +36,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report.matrices import matrices
 
-# _MARK identifies a cluster directory. There, reports go to _REPORTS by default.
+# A directory that contains _MARK is a cluster directory. In one, reports are written to _REPORTS by default.
 _MARK = ".k8n"
 _REPORTS = "reports"
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_report."""
+    """Action plugin whose logic is in plugin_utils/_report."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
@@ -103,7 +103,8 @@ class ActionModule(ControllerAction):
         if diagnosis.get("text"):
             say(f"\n{diagnosis['text']}")
         written, last = self._write(report, arguments["dest"])
-        # The table is printed, because Ansible would escape its line breaks in a task result.
+        # Print the table directly instead of returning it, because Ansible would escape its line breaks in a task
+        # result.
         told = arguments["before"]
         before = None if told is None else [(each.get("host"), each.get("id")) for each in told]
         blocks = bool(report.count(model.BLOCK))
@@ -177,7 +178,8 @@ class ActionModule(ControllerAction):
         return written, f"Full report: {written['html']}"
 
 
-# The keys to keep from quorum's result, and the generic result keys to drop from kubespray_settings'.
+# _QUORUM: the keys of the quorum task's result that go into the report.
+# _ANSIBLES: the keys of the kubespray_settings result that are not settings, and are left out of the report.
 _QUORUM = {"members", "majority", "losses", "zones", "pairs", "even", "best"}
 _ANSIBLES = {
     "problems",

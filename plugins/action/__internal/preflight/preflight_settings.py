@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read the check variables, and reject invalid ones before any host is contacted."""
+"""Read the variables that configure the checks, such as k8n_checks and k8n_thresholds.
+
+Invalid values are rejected before any host is contacted.
+"""
 
 from __future__ import annotations
 
@@ -32,15 +35,17 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import p
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
 display = Display()
-# Values whose text is longer than this are not cached, but parsed again for each host.
+# Parsed values of k8n_checks and k8n_thresholds are cached by their text, up to this many characters. Longer values are
+# parsed again for each host.
 _MOST_COMPARED = 10000
-# Facts with these names would let a host control what the control node does.
+# Variable names that decide what the control node does. A host that returned facts with these names could override the
+# variables, so such facts cause a warning.
 _CONTROLLERS = re.compile(r"_*(k8n|prepare)_|inventory_(dir|file)$")
 _LONGEST_NAME = 60
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_checks/levels and run_settings."""
+    """Action plugin whose logic is in plugin_utils/_checks/levels and run_settings."""
 
     spec: ClassVar = {
         "hosts": {"type": "list", "elements": "str", "required": True},
@@ -55,7 +60,8 @@ class ActionModule(ControllerAction):
             raise RefusedError("", elsewhere[0])
         hosts = arguments["hosts"] or [task_vars["inventory_hostname"]]
         waivers, ended = waiver_variable.read(self._loader, self._templar, task_vars)
-        # Only warn about invalid waivers: here they affect just the check levels, and the audit rejects them.
+        # An invalid waiver is only a warning here, where waivers just lower the severity of checks. The audit of
+        # Kubespray's assertions is the task that rejects it.
         for text in ended:
             display.warning(text)
         waived = [waiver.check for waiver in waivers]
@@ -75,7 +81,8 @@ class ActionModule(ControllerAction):
                 wrong.setdefault(mistake, []).append(host)
         settings, mistakes = run_settings.read(reader(hosts[0]))
         wrong.update(dict.fromkeys(mistakes, hosts))
-        # Validate the other variables here too, because this is the first task of verify.
+        # Also validate the variables that do not configure checks: verify starts with this task, so nothing has
+        # validated them yet.
         strange = validation.mistakes(self, task_vars, checks=False)
         wrong.update(dict.fromkeys(strange, hosts))
         if wrong:
@@ -85,8 +92,8 @@ class ActionModule(ControllerAction):
             raise RefusedError("\n".join(lines), f"{number} in {where}, listed above.")
         self._warn_of_facts(hosts, task_vars["hostvars"])
         whole = wanted_of[hosts[0]]
-        # Return only the hosts that differ (usually none): ansible-core up to 2.18 processes this result again for each
-        # host.
+        # Return per-host values only for hosts whose levels or thresholds differ from the first host's (usually none).
+        # This keeps the result small, which matters because ansible-core up to 2.18 processes it again for each host.
         others = {host: each for host, each in wanted_of.items() if each != whole}
         return {
             "started": started,

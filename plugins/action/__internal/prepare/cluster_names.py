@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import grou
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_inventory/hosts_file."""
+    """Action plugin whose logic is in plugin_utils/_inventory/hosts_file."""
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         hosts = groups.hosts(task_vars["groups"])

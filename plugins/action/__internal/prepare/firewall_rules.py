@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import grou
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_checks/firewall_rules."""
+    """Action plugin whose logic is in plugin_utils/_checks/firewall_rules."""
 
     spec: ClassVar = {
         "settings": {"type": "raw", "required": True},

@@ -13,13 +13,14 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import p
 
 
 class ActionModule(HostModule):
-    """Run the module of the same name on the host."""
+    """Run the host_firewall module on the host, and drop any Ansible facts from its untrusted result."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
-        # Built here, because Ansible prints a host's own diff with its control characters.
+        # Build the diff on the control node, with control characters escaped. Ansible would print a diff from the
+        # untrusted host unescaped.
         if self._task.diff and "after" in result:
             result["diff"] = {
                 key: printable_lines(str(result.get(key))) for key in ("before", "after")

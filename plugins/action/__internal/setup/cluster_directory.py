@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Create a cluster directory, or update the files in it that the user does not own."""
+"""Create a cluster directory, or update its generated files while keeping those that the user maintains."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import cou
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_cluster_dir/make."""
+    """Action plugin whose logic is in plugin_utils/_cluster_dir/make."""
 
     spec: ClassVar = {
         "path": {"type": "str", "required": True},
@@ -82,7 +82,8 @@ class ActionModule(ControllerAction):
             )
         diffs = []
         if self._task.diff:
-            # Print diffs only for kept files. Ansible shows the diffs of written files itself.
+            # For files that are kept unchanged, print here how they differ from the generated content. Ansible itself
+            # prints the diffs of the files that are written.
             texts[1:1] = [report.difference(step) for step in made.steps if step.kind == plan.KEEP]
             diffs = [
                 {

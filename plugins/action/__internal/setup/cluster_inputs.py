@@ -64,7 +64,7 @@ _T = TypeVar("_T")
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_cluster_dir, and reports all errors together."""
+    """Action plugin whose logic is in plugin_utils/_cluster_dir, and reports all errors together."""
 
     spec: ClassVar = {
         "path": {"type": "str", "required": True},
@@ -145,7 +145,8 @@ class ActionModule(ControllerAction):
                 "" if resample else last.kubespray,
             )
         )
-        # Without a sample no Kubespray source is needed, but its options were still validated above.
+        # Kubespray is needed only to copy its sample group_vars. If no sample is requested, discard the source now that
+        # its options have been validated.
         if kubespray and not arguments["sample"]:
             kubespray = source.Source(None)
         offered = None
@@ -175,7 +176,7 @@ class ActionModule(ControllerAction):
             )
         say(nodes.overview(hosts))
         if dropped:
-            # Ansible wraps a warning, so the command is printed separately.
+            # Print the message directly as well, because Ansible wraps warnings, which would break the command in it.
             say(str(dropped))
             dropped = Fix(dropped).text
         cores, memory = machine.cores(), machine.memory_mb()
@@ -251,7 +252,7 @@ def _offered(given: str) -> Path:
 
 
 def _defaults() -> dict[str, Any]:
-    """Every option of the inventory plugin with its default."""
+    """Return every option of the ip_list inventory plugin, with its default value."""
     plugin = inventory_loader.get(nodes.PLUGIN)
     plugin.set_options(direct={"plugin": nodes.PLUGIN})
     options: dict[str, Any] = plugin.get_options()
@@ -281,7 +282,7 @@ def _targets(inventory: InventoryData, path: Path) -> list[nodes.Target]:
     """Return the hosts of an inventory located at `path`, each with the variables that a run would see."""
     loader = DataLoader()
     manager = InventoryManager(loader, parse=False)
-    # Put the manager in the state it has after parsing, because the file may not exist yet.
+    # The inventory file may not exist yet, so instead of parsing it, set the attributes that parsing would set.
     manager._inventory, manager._sources = inventory, [str(path)]
     inventory.reconcile_inventory()
     variables = VariableManager(loader, manager)
@@ -292,7 +293,8 @@ def _targets(inventory: InventoryData, path: Path) -> list[nodes.Target]:
         }
     except AnsibleError as exc:
         raise InitError(f"{path.parent}: {exc}") from exc
-    # The bastion's host key is not managed here: ssh connects to it with the user's own configuration.
+    # Remove the bastion from the hosts whose SSH host keys are recorded: ssh connects to it with the user's own
+    # configuration and known_hosts.
     bastion = values.pop(BASTION, {})
     return [nodes.target(name, each, nodes.jump(bastion)) for name, each in values.items()]
 

@@ -21,13 +21,14 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import endin
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_execution/runs."""
+    """Action plugin whose logic is in plugin_utils/_execution/runs."""
 
     spec: ClassVar = {"path": {"type": "path", "required": True}}
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         path = Path(arguments["path"]).absolute()
-        # From here on the child run reports the result, or an interruption.
+        # Drop this run's fallback closing message for an unexplained stop: from here on, the child run of site.yml
+        # reports the result or an interruption.
         ending.add([])
         result = runs.site(Parent(self._loader, self._task), path, self._task.check_mode)
         if result["changed"] and (path / deployed.FILE).exists():

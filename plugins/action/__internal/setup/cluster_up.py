@@ -41,7 +41,7 @@ display = Display()
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_cluster_dir/up, and prompts for missing inputs."""
+    """Action plugin whose logic is in plugin_utils/_cluster_dir/up, and prompts for missing inputs."""
 
     spec: ClassVar = {
         "path": {"type": "str", "default": ""},
@@ -60,7 +60,8 @@ class ActionModule(ControllerAction):
     def _decided(self, arguments: dict[str, Any]) -> dict[str, Any]:
         options = context.CLIARGS
         mistakes = validation.without_inventory(self._loader)
-        # An importing playbook may need an inventory for its own plays.
+        # If the user's playbook imports k8n.cluster.up, do not reject its inventory: that playbook's other plays may
+        # need one.
         inventories = [] if is_imported(up.PLAYBOOK) else whose_cluster.inventories()
         mistakes += up.mistakes(inventories, options.get("subset"))
         path = Path("/nonexistent")
@@ -112,7 +113,7 @@ class ActionModule(ControllerAction):
 
 
 def _version(root: Path | None) -> str | None:
-    """Return the installed Kubespray's version, or None if it is unreadable, which later checks report."""
+    """Return the version of the Kubespray in `root`, or None if unreadable. Another task reports that error."""
     try:
         return collection.read(root).version if root else None
     except collection.KubesprayError:

@@ -23,7 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_kubespray/installation/folders."""
+    """Action plugin whose logic is in plugin_utils/_kubespray/installation/folders."""
 
     spec: ClassVar = {
         "directory": {"type": "path", "required": True},
@@ -34,7 +34,8 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         release = Path(arguments["release"])
-        # Identify the run by the parent process, because this worker exits when the task ends.
+        # Identify the run by the PID of ansible-playbook (the parent), because this forked worker exits when the task
+        # ends.
         mark = folders.run(os.getppid())
         home = Path(arguments["directory"]) / release_folder.HOME
         if arguments["state"] == "absent":
@@ -45,7 +46,8 @@ class ActionModule(ControllerAction):
         try:
             made = folders.make(Path(arguments["directory"]), release, mark)
         except FileExistsError as exc:
-            # controller_plan has just seen this name unused, so a concurrent run created it.
+            # The controller_plan task has just chosen a directory name that did not exist, so a concurrent run must
+            # have created it.
             raise RefusedError(
                 "",
                 f"Another run has just created {exc.filename}. Wait for it to finish, then run the playbook again.",

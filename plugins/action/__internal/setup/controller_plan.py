@@ -33,7 +33,7 @@ _TEXT = {"type": "str", "default": ""}
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_kubespray/installation/plan."""
+    """Action plugin whose logic is in plugin_utils/_kubespray/installation/plan."""
 
     spec: ClassVar = {
         "directory": {"type": "str", "required": True},

@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_kubespray/collection and installation/pythons."""
+    """Action plugin whose logic is in plugin_utils/_kubespray/collection and installation/pythons."""
 
     spec: ClassVar = {
         "path": {"type": "path", "required": True},
@@ -29,7 +29,8 @@ class ActionModule(ControllerAction):
             kubespray = collection.read(Path(arguments["path"]))
             python = pythons.wanted(kubespray, arguments["python"], os.environ.get("PATH", ""))
         except collection.KubesprayError as exc:
-            # Use exc.why, without advice to reinstall: this run deletes that copy of Kubespray.
+            # The full error advises reinstalling Kubespray, which makes no sense for a copy that this run deletes.
+            # exc.why has only the cause.
             raise RefusedError(
                 f"{exc.why} Choose another kubespray_version, such as {collection.TESTED_VERSION}.",
                 "This Kubespray version cannot be installed; see the error above.",

@@ -25,7 +25,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_kubespray/installation/release."""
+    """Action plugin whose logic is in plugin_utils/_kubespray/installation/release."""
 
     spec: ClassVar = {
         "path": {"type": "path", "required": True},
@@ -42,7 +42,7 @@ class ActionModule(ControllerAction):
             ) from exc
         if arguments["activate"]:
             say(release.usage(sound, arguments["activate"]))
-            # This is the run's last task, so release the lock for other runs.
+            # This is the last task of the installation, so release the lock that keeps other runs from installing here.
             with contextlib.suppress(OSError):
                 lock.free(Path(arguments["path"]).parent, folders.run(os.getppid()))
         return asdict(sound)

@@ -30,7 +30,7 @@ _SILENT = ("sh", "-c", 'exec "$@" > /dev/null 2>&1', "sh")
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_cluster_dir/login."""
+    """Action plugin whose logic is in plugin_utils/_cluster_dir/login."""
 
     spec: ClassVar = {"path": {"type": "path", "required": True}}
 
@@ -75,7 +75,7 @@ class ActionModule(ControllerAction):
 
     def _record_dns(self, directory: Path, answers: Sequence[login.Answer]) -> bool:
         path = directory / upstream_dns.FILE
-        # Other clusters may share linked group_vars.
+        # Do not write the DNS servers through a symlink, because other clusters may share the linked group_vars.
         is_linked = path.resolve() != directory.resolve() / upstream_dns.FILE
         if path.exists() or is_linked or any(each.keeps_dns for each in answers):
             return False

@@ -25,7 +25,7 @@ display = Display()
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_cluster_dir/host_keys."""
+    """Action plugin whose logic is in plugin_utils/_cluster_dir/host_keys."""
 
     spec: ClassVar = {
         "path": {"type": "path", "required": True},

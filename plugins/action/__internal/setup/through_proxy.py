@@ -14,10 +14,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 
 
 class ActionModule(ActionBase):
-    """Set the proxy in the worker's environment, which the local connection passes on to the module.
+    """Set the proxy in the environment of Ansible's worker process, from which the local module inherits it.
 
-    The `environment` keyword would put the proxy and its password on a command line that every user can see. Each task
-    has its own worker process.
+    The `environment` keyword would put the proxy and its password on a command line that every user can see. The
+    setting does not affect other tasks, because each task has its own worker process.
     """
 
     TRANSFERS_FILES = False

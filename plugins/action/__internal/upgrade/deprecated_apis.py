@@ -13,7 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 
 
 class ActionModule(ControllerAction):
-    """Run the module of the same name on the host."""
+    """Run the deprecated_apis module on the host."""
 
     _requires_connection = True
     spec: ClassVar = LOGIN

@@ -25,7 +25,7 @@ _HOOK = Path(__file__).resolve().parents[4] / "playbooks/tasks/after_node_upgrad
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_lifecycle/maintenance/options."""
+    """Action plugin whose logic is in plugin_utils/_lifecycle/maintenance/options."""
 
     spec: ClassVar = {"upgraded": {"type": "list", "elements": "str", "default": []}}
 
@@ -56,7 +56,8 @@ class ActionModule(ControllerAction):
         ) as record:
             if not (upgrade := record.upgrade):
                 return
-            # Without the hook there is no per-node progress, so treat all hosts as one wave.
+            # An extra variable post_upgrade_hooks overrides the hook with which this collection records each upgraded
+            # node. Progress is then unknown, so merge the waves (groups of nodes that upgrade together) into one.
             if "post_upgrade_hooks" in load_extra_vars(self._loader):
                 upgrade.waves = [[host for wave in upgrade.waves for host in wave]]
             workers = {

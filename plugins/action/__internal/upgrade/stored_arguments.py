@@ -25,7 +25,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import som
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_kubespray/settings/stored_arguments."""
+    """Action plugin whose logic is in plugin_utils/_kubespray/settings/stored_arguments."""
 
     _requires_connection = True
 
@@ -74,7 +74,8 @@ class ActionModule(ControllerAction):
                     f"The ConfigMap kube-system/{name} is not in kubeadm's format. Correct it before the upgrade.",
                 ) from exc
             if found:
-                # Pass the data in a file: the host would log a stdin argument, including any secret in a flag.
+                # Pass the ConfigMap in a file. Ansible would write a `stdin` argument to the host's log, including any
+                # secret in a component's flags.
                 path = f"{self._connection._shell.tmpdir or self._make_tmp_path()}/{name}.json"
                 # Without --raw, kubectl would also rewrite last-applied-configuration.
                 url = f"--raw=/api/v1/namespaces/kube-system/configmaps/{name}"

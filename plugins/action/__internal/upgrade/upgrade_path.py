@@ -38,7 +38,7 @@ _TEXT = {"type": "str", "default": ""}
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_lifecycle."""
+    """Action plugin whose logic is in plugin_utils/_lifecycle."""
 
     spec: ClassVar = {
         **dict.fromkeys(("made_by", "version", "source"), _TEXT),
@@ -70,7 +70,8 @@ class ActionModule(ControllerAction):
                     for tag in way.tags
                 ]
             except (collection.KubesprayError, origin.OriginError, OSError) as exc:
-                # Use exc.why, without advice to reinstall: the copy of Kubespray is temporary.
+                # The full error advises reinstalling Kubespray, which makes no sense for this temporary copy. exc.why
+                # has only the cause.
                 said = exc.why if isinstance(exc, collection.KubesprayError) else str(exc)
                 raise RefusedError(
                     said, "A Kubespray release cannot be read; see the error above."

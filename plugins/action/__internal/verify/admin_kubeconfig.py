@@ -16,12 +16,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import kubeconfig
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 
-# The same location that Kubespray uses, relative to the inventory.
+# The kubeconfig is written to artifacts/admin.conf next to the inventory, where Kubespray would write it too.
 _FOLDER, _FILE = "artifacts", "admin.conf"
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_cluster_dir/kubeconfig."""
+    """Action plugin whose logic is in plugin_utils/_cluster_dir/kubeconfig."""
 
     spec: ClassVar = {
         "slurped": {"type": "raw", "required": True},

@@ -31,7 +31,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command impo
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_checks/deployed."""
+    """Action plugin whose logic is in plugin_utils/_checks/deployed."""
 
     spec: ClassVar = {
         "backups": {"type": "bool", "default": False},
@@ -71,7 +71,8 @@ class ActionModule(ControllerAction):
                 ),
             ],
         )
-        # A step of apply names the dead workers that it has left out. Nothing is known or reported about them.
+        # When apply skips unreachable workers, it lists them in _k8n_dead. They were not probed, so leave them out of
+        # the report.
         dead = [host for host in view.extra.get("_k8n_dead", ()) if host in left_out]
         result = {
             "hosts": {

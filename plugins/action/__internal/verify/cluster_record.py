@@ -47,12 +47,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import is_word
 
 display = Display()
-# The first of these variables that a host has gives its address in the node list.
+# The variables that can give a host's address in the recorded node list, in order of preference.
 _ADDRESSES = ("ip", "ip6", "ansible_host")
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_inventory/deployed."""
+    """Action plugin whose logic is in plugin_utils/_inventory/deployed."""
 
     spec: ClassVar = {
         "settings": {"type": "raw", "default": {}},
@@ -80,7 +80,7 @@ class ActionModule(ControllerAction):
         marks = (record.FILE, deployed.FILE)
         if not (arguments["adopt"] or any((folder / mark).is_file() for mark in marks)):
             return {"path": None}
-        # kubeadm's etcd needs no group: its members are the control plane.
+        # If kubeadm manages etcd, the inventory may have no etcd group. The control plane hosts are then the members.
         inventory = {**inventory, roles.ETCD: inventory.get(roles.ETCD) or heads}
         variables = {name: Settled(hostvars[name]) for name in view.hosts}
         addresses = {name: _address(variables[name], name) for name in variables}
@@ -91,7 +91,8 @@ class ActionModule(ControllerAction):
         is_checked = not (arguments["installed"] or arguments["adopt"])
         if is_checked and is_upgrade(before_this, wanted) and operation.read(folder).upgrade:
             return {"path": None}
-        # A node can be Ready before Kubespray has finished with it. Once it is recorded, a resume would skip the rest.
+        # Do not record the hosts while an apply or up is unfinished. A new node can be Ready before Kubespray has
+        # finished with it, and once the node is recorded, the resumed run would skip its remaining tasks.
         if is_checked and not view.extra.get("k8n_verify_after_step") and _is_changing(folder):
             self._settle(folder, operation.RESTORE)
             return {"path": None}
@@ -123,7 +124,8 @@ class ActionModule(ControllerAction):
                 f"\nThe deployed hosts and settings are recorded in {path}. It keeps host roles stable when nodes "
                 "are added or removed. Commit that file.\n"
             )
-        # On the first verify, the cluster was either just deployed or is accepted as it is.
+        # If no state is recorded yet, the cluster was just deployed or is accepted as it is, so its current variables
+        # count as deployed.
         first = before_this is None
         self._remember(
             folder,
@@ -150,7 +152,7 @@ class ActionModule(ControllerAction):
 
     def _settle(self, folder: Path, *names: str) -> None:
         if not self._task.check_mode:
-            # Ignore a damaged operation record: the playbooks that need it report the error.
+            # Ignore a damaged .k8n/operation.json here: the playbooks that need the file report the error.
             with suppress(StateError):
                 operation.settle(folder, *names)
 
@@ -174,15 +176,20 @@ class ActionModule(ControllerAction):
         first: bool,
         before: recorded.Recorded | None,
     ) -> None:
-        """Record the remaining Kubespray variables, against which plan compares the inventory."""
-        # A run with tags is partial, and only a plan can know that the part was sufficient.
+        """Record Kubespray's variables in .k8n/settings.json, so that plan can detect later changes to them.
+
+        `others` names the variables to leave out, because they are recorded and compared separately.
+        """
+        # After a Kubespray run with --tags or --skip-tags, do not record the variables as deployed: the skipped tasks
+        # may have been needed to apply them.
         tags = {*context.CLIARGS.get("tags", ("all",)), *context.CLIARGS.get("skip_tags", ())}
         installed = first or arguments["adopt"] or (arguments["installed"] and tags == {"all"})
         # If Kubespray has not run, record only added and removed hosts. The current variables may never have been
         # deployed, and recording them would hide them from plan.
         if not installed and before is None:
             return
-        # Continue for a version 1 record, to add the values of its unchanged settings.
+        # Return early if the recorded hosts are still the same, unless some were recorded in format version 1
+        # (`untracked`). Those are rewritten, to add the values of their unchanged settings.
         if (
             not installed
             and before
@@ -200,7 +207,9 @@ class ActionModule(ControllerAction):
                     history,
                     before.hosts if before else None,
                     installed,
-                    # adopt records these too: plan rechecks them, and needs their values to find leftovers.
+                    # The settings that have not taken effect yet, which keep their previously recorded values. If
+                    # nothing is recorded yet (adopt), their current values are recorded: plan checks them again, and
+                    # needs the values to find leftover files and objects.
                     [name for name, each in verdicts.items() if each.needs_run and before],
                     [name for name, each in verdicts.items() if each.status is Status.IN_EFFECT],
                 )
@@ -208,18 +217,16 @@ class ActionModule(ControllerAction):
                 recorded.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
                 if arguments["adopt"]:
                     _show_edits(history, folder, arguments["observed"])
-        except (
-            Exception
-        ) as exc:  # never fail: the cluster is healthy, and only plan needs this file
+        except Exception as exc:  # only warn: the cluster is healthy, and only plan needs the file
             display.warning(
                 f"{changes.FILE} was not written, so k8n.cluster.plan may wrongly report changed settings: {exc}"
             )
 
 
 def _is_changing(folder: Path) -> bool:
-    """Return whether an apply or up is unfinished.
+    """Return whether a run of apply or up has started and not finished.
 
-    A failed up does not count: it may have failed only in the check that has now passed.
+    A failed up does not count: it may have failed only in its final verification, which has now passed.
     """
     try:
         operations = operation.read(folder)
@@ -235,7 +242,7 @@ def _show_edits(history: History, folder: Path, observed: Mapping[str, Any]) -> 
             history, drift.STATE.read(folder) or {}, observed=observed
         ).lines:
             say("\n".join([*lines, ""]))
-    except Exception as exc:  # the cluster is adopted, and plan repeats the comparison
+    except Exception as exc:  # only warn: adopt has succeeded, and plan checks for edits again
         display.warning(f"The hosts were not checked for manual edits: {exc}")
 
 

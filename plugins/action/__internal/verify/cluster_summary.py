@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import p
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_checks/deployed/summary."""
+    """Action plugin whose logic is in plugin_utils/_checks/deployed/summary."""
 
     spec: ClassVar = {
         "nodes": {

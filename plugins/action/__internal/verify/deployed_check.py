@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_checks/settings/kept."""
+    """Action plugin whose logic is in plugin_utils/_checks/settings/kept."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
@@ -33,7 +33,7 @@ class ActionModule(ControllerAction):
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         view = RunView(self, task_vars)
         groups, hostvars = view.groups, view.hostvars
-        # A node_probe result has the state nested under host.kubeadm.
+        # `probes` has results of kubeadm_state or node_probe. The latter nests the same data under host.kubeadm.
         states = {
             host: state
             for host, probe in arguments["probes"].items()

@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_checks/deployed/drift."""
+    """Action plugin whose logic is in plugin_utils/_checks/deployed/drift."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
@@ -40,7 +40,8 @@ class ActionModule(ControllerAction):
         except StateError as exc:
             if new:
                 raise
-            # Do not fail here: deployed_check blocks on this error, and verify can still print its report.
+            # Report the drift check as unknown instead of failing, so that verify still prints its report. The
+            # deployed_check task reports the unreadable state file as a blocking error.
             return _result({host: [Unknown(drift.HOST_CHECKS[0].id, exc.message)] for host in now})
         before = drift.finished(recorded or {}, record)
         # After a Kubespray run or an adopt, the current settings become the new baseline.
@@ -55,7 +56,7 @@ class ActionModule(ControllerAction):
             changed = stored != text
         compared = now if new else before
         is_applying = False
-        # plan reports an unreadable record.
+        # Ignore a damaged .k8n/operation.json here, because k8n.cluster.plan reports it.
         with suppress(StateError):
             is_applying = bool(folder and operation.read(folder).started)
         found = {

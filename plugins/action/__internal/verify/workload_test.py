@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One step of the workload test of verify."""
+"""Run one step of verify's workload test, which starts pods and tests the network between them."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 
 
 class ActionModule(ControllerAction):
-    """Action plugin that delegates to plugin_utils/_checks/workload."""
+    """Action plugin whose logic is in plugin_utils/_checks/workload."""
 
     _requires_connection = True
     spec: ClassVar = {
@@ -56,7 +56,7 @@ class ActionModule(ControllerAction):
             warning = steps.delete(planned, workload, execute)
             if not warning:
                 return {}
-            # Ansible wraps warnings, so the command is printed separately.
+            # Print the message directly as well, because Ansible wraps warnings, which would break the command in it.
             say(warning)
             return {"warnings": [Fix(warning).text]}
         if step == "probe":
@@ -80,7 +80,7 @@ class ActionModule(ControllerAction):
         cluster, _lost = gather(
             groups, task_vars["hostvars"], arguments["probes"], left_out, {}, 0, 0
         )
-        # A task runs in a child of ansible-playbook.
+        # The owner of the test is the ansible-playbook process, which is the parent of this task's worker process.
         return plan.make(cluster, left_out, arguments["wait"], runs.owner(os.getppid()))
 
     def _agent(

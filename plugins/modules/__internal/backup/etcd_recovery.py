@@ -189,7 +189,7 @@ def main() -> None:
             "timeout": {"type": "float", "default": 300.0},
         },
     )
-    # Ignore SIGHUP, so that a lost SSH connection does not leave the data half moved.
+    # Ignore SIGHUP, so that a lost SSH connection does not leave etcd's data directory half moved.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     try:
         result = _reach(module.params)

@@ -71,7 +71,8 @@ def main() -> None:
     )
     given = module.params
     places = Places(given["bin_dir"], given["kube_config_dir"])
-    # Ignore SIGHUP, so that the first host still uploads the configuration if the SSH connection is lost.
+    # Ignore SIGHUP, so that the first control plane host still uploads the changed kubeadm configuration to the cluster
+    # if the SSH connection is lost.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     try:
         changed = update_etcd_servers(places, given["first"], given["timeout"])

@@ -58,7 +58,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._commands import Comma
 
 
 def main() -> None:
-    """Run the follow-up actions, then restart what has outdated configuration."""
+    """Finish a settings change: clean up after Kubespray, and restart components with outdated configuration."""
     module = AnsibleModule(
         argument_spec={
             "follow_ups": {"type": "list", "elements": "dict", "default": []},

@@ -63,7 +63,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation i
 
 
 def main() -> None:
-    """Report the state of each setting. The action plugin has put this host's checks into `expected`."""
+    """Report whether each changed setting has taken effect. `expected` has the checks for this host."""
     module = AnsibleModule(
         argument_spec={
             "expected": {"type": "raw", "required": True},

@@ -161,7 +161,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host.kubeadm import s
 
 
 def main() -> None:
-    """Report kubeadm's progress and the API server's access settings."""
+    """Report how far kubeadm has set up this host, and the API server's access settings."""
     module = AnsibleModule(argument_spec=PLACES, supports_check_mode=True)
     found = state(module.params)
     api_server = api_access.collect(module.params["kube_config_dir"])

@@ -75,7 +75,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._commands import run_r
 
 
 def main() -> None:
-    """Run all requests."""
+    """Run each read-only command or file stat in `requests`, and return the results."""
     module = AnsibleModule(
         argument_spec={
             "requests": {

@@ -132,7 +132,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubernetes im
 
 
 def main() -> None:
-    """Drain or uncordon a node, or record or wait for the evicted workloads."""
+    """Drain or uncordon a node, record its workloads before a drain, or wait for them to recover afterwards."""
     attempt = {
         "grace_period": {"type": "int", "required": True},
         "timeout": {"type": "str", "required": True},

@@ -109,7 +109,7 @@ def main() -> None:
         argument_spec={
             "probes": {"type": "raw", "required": True},
             "settings": {"type": "raw", "required": True},
-            # A proxy URL may contain a password.
+            # no_log, because a proxy URL may contain a password.
             "proxies": {"type": "dict", "default": {}, "no_log": True},
             "before": {"type": "str", "default": ""},
             "wants": {"type": "dict"},

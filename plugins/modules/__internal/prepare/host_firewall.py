@@ -135,7 +135,7 @@ _PATH = "/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin"
 
 
 def main() -> None:
-    """Configure the firewall or, with `confirm`, cancel its rollback."""
+    """Configure the firewall with a timed rollback. With `confirm`, cancel the rollback to keep the new rules."""
     module = AnsibleModule(
         argument_spec={
             "name": {"type": "str", "choices": ["ufw", "firewalld"], "required": True},
@@ -161,7 +161,7 @@ def main() -> None:
 
     if os.geteuid():
         module.fail_json(msg="Only root can read or change the firewall. Set become to true.")
-    # A lost connection must not leave the rules half loaded.
+    # Ignore SIGHUP, so that a lost SSH connection does not leave the rules half loaded.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     options = module.params
     try:

@@ -40,7 +40,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubernetes im
 
 
 def main() -> None:
-    """Report whether kubeadm's upgrade health check Job completed too late."""
+    """Report whether the health check Job of `kubeadm upgrade apply` completed after kubeadm stopped waiting."""
     module = AnsibleModule(argument_spec={**LOGIN}, supports_check_mode=True)
     places = Places(
         f"{module.params['bin_dir']}/kubectl", f"{module.params['kube_config_dir']}/admin.conf"
