@@ -32,8 +32,8 @@ LATENCY: dict[str, Any] = {
     "reconnect": {"type": "bool", "default": True},
 }
 
-# Kubespray's directory options. PROGRAMS locates binaries, LOGIN adds the kubeconfig directory, and CONFIGURED and
-# PLACES add the containerd and certificate directories.
+# Argument specs for Kubespray's directory variables. PROGRAMS has bin_dir, and LOGIN adds kube_config_dir. CONFIGURED
+# is LOGIN plus containerd's directory, and PLACES is LOGIN plus the certificate directory.
 PROGRAMS: dict[str, Any] = {"bin_dir": {"type": "path", "default": "/usr/local/bin"}}
 LOGIN: dict[str, Any] = {
     **PROGRAMS,
@@ -69,7 +69,7 @@ PROBE_CONTROL: dict[str, Any] = _control(
     {
         **_SUDO_CONTROL,
         "wants": {"type": "str", "no_log": True},
-        # Not a secret, but too long to appear in the host's log on every run.
+        # The probe's code in base64. It is not a secret, but without no_log it would fill the host's log on every run.
         "program": {"type": "str", "no_log": True},
     }
 )
@@ -80,7 +80,7 @@ def nested(options: dict[str, Any]) -> dict[str, Any]:
     return {"type": "dict", "apply_defaults": True, "options": options}
 
 
-# Maps each node_probe threshold to the check and option whose default it supplies.
+# For each threshold that users can set, the node_probe check and the option whose default it supplies.
 THRESHOLDS = {
     "ssh_connect_seconds": ("latency", "max_connect_seconds"),
     "ssh_rtt_ms": ("latency", "max_rtt_ms"),
@@ -90,7 +90,7 @@ THRESHOLDS = {
 
 
 def _by_threshold(check: str, options: dict[str, Any]) -> dict[str, Any]:
-    """Return the options, without the defaults that a threshold supplies."""
+    """Return a check's argument spec, without the defaults of the options that THRESHOLDS lists."""
     own = {option for of, option in THRESHOLDS.values() if of == check}
     return {
         name: {"type": option["type"]} if name in own else option

@@ -69,7 +69,7 @@ class Child:
 
 
 def _run(call: Callable[[], Any], writer: int) -> NoReturn:
-    """Run in the child, which must never return into the parent's code."""
+    """Run `call` in the forked child, write its result to `writer` as JSON, and exit without returning."""
     try:
         text = json.dumps(call()).encode()
         while text:

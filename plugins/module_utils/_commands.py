@@ -76,7 +76,7 @@ def _stat(path: str) -> dict[str, Any]:
 
 def _command(argv: list[str], timeout: float, most: int) -> dict[str, Any]:
     try:
-        # AnsibleModule.run_command has no timeout.
+        # Use subprocess, because AnsibleModule.run_command has no timeout.
         done = subprocess.run(  # pylint: disable=ansible-bad-function
             argv,
             stdin=subprocess.DEVNULL,

@@ -23,8 +23,8 @@ PREPARE = "Run the playbook k8n.cluster.prepare"
 
 # What Kubespray's "Stop if bad hostname" accepts, which is RFC 1123 in lower case.
 _LABEL = re.compile(r"[a-z0-9]([-a-z0-9]*[a-z0-9])?")
-# The length limit of a label value: a node's name becomes its kubernetes.io/hostname label. Linux allows only one more
-# character.
+# The longest valid node name. The name becomes the value of the label kubernetes.io/hostname, and label values are
+# limited to 63 characters (Linux host names to 64).
 MAX_NAME = 63
 # The maximum length of a DNS name.
 MAX_FQDN = 253
@@ -132,14 +132,21 @@ class HostnameCheck:
     """Collect this host's names. The lookup starts at construction, and runs concurrently with other checks."""
 
     def __init__(self, expected: str, timeout: float, renamed: bool | None = None) -> None:
-        """`expected` is the inventory name, and `timeout` the lookup's in seconds. For `renamed`, see own_name()."""
+        """Start resolving the name that the host will have.
+
+        `expected` is its name in the inventory, and `timeout` limits the lookup, in seconds. `renamed` is False if the
+        host will keep its current name.
+        """
         self._timeout = timeout
         self._names = read_names()
         self._own = own_name(expected, self._names, renamed)
         self._lookup = PendingLookup(self._own)
 
     def measured(self) -> dict[str, Any]:
-        """Return the raw measurements. The control node evaluates them, so that no message comes from a host."""
+        """Return the raw measurements.
+
+        The control node evaluates them, so that no message shown to the user is written by an untrusted host.
+        """
         return {
             "names": self._names._asdict(),
             "lookup": self._lookup.result(self._timeout)._asdict(),
@@ -148,7 +155,10 @@ class HostnameCheck:
 
 
 def own_name(expected: str, names: Names, renamed: bool | None) -> str:
-    """Return the name that the host will have, which sudo resolves: `expected`, unless `renamed` is False."""
+    """Return the name that the host will have after deployment, which sudo must be able to resolve.
+
+    That is the inventory name `expected`, or the current name if `renamed` is False.
+    """
     return names.kernel if renamed is False else expected
 
 

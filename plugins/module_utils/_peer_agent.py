@@ -24,13 +24,14 @@ import sys
 import threading
 import time
 
-# mypy recognizes this name. Importing typing would take a third of the agent's startup time.
+# A substitute for typing.TYPE_CHECKING, which mypy recognizes by name. Importing typing would take a third of the
+# agent's startup time.
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from typing import Any, BinaryIO
 
-# Each message is the run's secret nonce, followed by a number.
+# Each test message between agents is a secret nonce that identifies this run, followed by an 8-byte number.
 NONCE_BYTES = 16
 MESSAGE_BYTES = NONCE_BYTES + 8
 # The maximum number of concurrent connections that the listeners hold, and that a probe opens.
@@ -38,9 +39,10 @@ _MOST_SERVED = 256
 _MOST_PROBED = 256
 # The listen backlog, which the kernel may cap.
 _MOST_WAITING = 4096
-# Agents send as soon as they connect, so at the connection limit, a client that is idle this long is dropped.
+# At the connection limit, a client that has been idle this long is dropped. Other agents send as soon as they connect,
+# so this does not affect them.
 _SILENT_SECONDS = 1.0
-# Results that an overloaded host can also cause.
+# The probe results that are retried once, because an overloaded host can cause them just as a firewall can.
 _DOUBTFUL = ("timeout", "silent", "closed")
 _UDP_TRIES = 3
 _UDP_SECONDS = 0.4
@@ -48,9 +50,10 @@ _UDP_SECONDS = 0.4
 _IP_MTU_DISCOVER, _IPV6_MTU_DISCOVER, _PROBE = 10, 23, 3
 _HEADERS = {socket.AF_INET: 28, socket.AF_INET6: 48}
 _SIZE_BITS = 16
-# The MTUs of common tunnels and links, tried if a path does not carry the interface's MTU.
+# The MTUs of common tunnels and links. They are tried if packets of the interface's MTU do not reach the other host.
 _SIZES = (8950, 1500, 1492, 1480, 1460, 1450, 1440, 1420, 1400, 1370, 1340, 1280)
-# A smaller MTU is confirmed once large packets are lost, while a smaller one arrives, in _LOSSES of _ROUNDS rounds.
+# A reduced path MTU is reported only if, in _LOSSES out of at most _ROUNDS rounds, the large packets are lost while a
+# smaller one arrives.
 _LOSSES = 3
 _ROUNDS = 10
 # A documentation address, used to ask the kernel for its source address. No packet is sent.
@@ -109,7 +112,7 @@ class Echo(threading.Thread):
         if listener.type == socket.SOCK_DGRAM:
             message, sender = listener.recvfrom(65535)
             if message.startswith(self._nonce):
-                # The reply is never longer than the request.
+                # Echo only the start of the packet, so that the reply is never longer than the request.
                 listener.sendto(message[:MESSAGE_BYTES], sender)
             return
         connection = listener.accept()[0]
@@ -156,7 +159,7 @@ def _bind(listener: socket.socket, address: str, port: int) -> None:
     except OSError as exc:
         if exc.errno != errno.EADDRNOTAVAIL:
             raise
-        # Behind NAT, the address that other hosts use is not a local one.
+        # The address is not a local one, as happens behind NAT, so listen on all addresses instead.
         listener.bind(("", port))
 
 
@@ -183,7 +186,7 @@ class Attempt:
     def __init__(
         self, protocol: str, address: str, port: int, message: bytes | None, timeout: float
     ) -> None:
-        """`message` is for a remote agent to echo. If it is None, a successful connection is enough."""
+        """Start the probe. The agent on the other host must echo `message`; if it is None, connecting is enough."""
         self.deadline = time.monotonic() + timeout
         self.result: str | None = None
         self.message = message
@@ -339,7 +342,7 @@ class Path:
         self._nonce = nonce
         self._headers = _HEADERS[family]
         self.arrived: set[int] = set()
-        # Like `arrived`, but only for the current round.
+        # The packet sizes that arrived in the current round. `arrived` has those of all rounds.
         self.heard: set[int] = set()
         self._round = 0
         self.socket = socket.socket(family, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
@@ -387,7 +390,7 @@ def interface_mtus() -> list[int]:
                 found.add(int(file.read()))
         except (OSError, ValueError):
             continue
-    # 65535 is the largest UDP packet, and an MTU below 1280 is not Ethernet.
+    # Ignore MTUs above the largest possible UDP packet, and those below 1280, which are not Ethernet interfaces.
     return sorted((size for size in found if 1280 <= size <= 65535), reverse=True)
 
 
@@ -540,8 +543,8 @@ class Agent:
             for (protocol, port, agent), result in zip(target["ports"], results)
             if protocol == "tcp" and result == "open"
         ]
-        # Prefer an agent's port: an echo is a better measure than the connection time, which is all that a service
-        # offers.
+        # Prefer a port on which an agent listens, because it echoes messages. On a port of another service, only the
+        # connection time can be measured, which is less accurate.
         for port, agent in sorted(usable, key=lambda each: not each[1]):
             nonce = self._nonce if agent else None
             try:
@@ -574,7 +577,10 @@ def own_address() -> str | None:
 
 
 def serve(commands: BinaryIO, answers: BinaryIO) -> None:
-    """Answer commands until the end of input. The first line has the greeting token and the nonce."""
+    """Answer JSON commands, one per line, until the end of input.
+
+    The first line has the nonce, the idle timeout, and a token that marks the agent's first response.
+    """
     signal.signal(signal.SIGALRM, signal.SIG_DFL)
     first = json.loads(commands.readline())
     signal.alarm(first["idle"])

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a check finds: the one shape in which every module returns it.
+"""The format in which every check returns the problems that it finds, and their fixes.
 
-The commands of a fix are data, never part of a sentence:
+Pass the commands of a fix separately, never inside its text:
 
     block(
         check.id,
@@ -32,7 +32,7 @@ The fix is printed as follows, and a command is never wrapped:
 A list is shell-quoted. A string is taken as shell text, so its variable parts need shlex.quote(). Quoting does not
 make a value from a host trustworthy: validate it first, for example with word() of plugin_utils/_text/outside.py.
 
-If a fix travels as one string, as in a refusal of a plan or a table of causes, use Fix(text, commands).
+If a fix must be passed as a single string, such as an error message, use Fix(text, commands).
 """
 
 from __future__ import annotations
@@ -41,11 +41,11 @@ import shlex
 from itertools import groupby
 from typing import Any, Iterable, Iterator, Mapping, Sequence, TypedDict
 
-# The host on which the problem was found.
+# The values for `where` in a Command. THIS_HOST is the host on which the problem was found.
 THIS_HOST = "this host"
 CONTROL_NODE = "the control node"
 CONTROL_PLANE = "a control plane node"
-# The purpose of a command that changes nothing.
+# The `purpose` of a Command that only investigates, and changes nothing.
 DIAGNOSE = "To find the cause"
 
 
@@ -142,7 +142,11 @@ class Problem(_Required, total=False):
 
 
 def fix_of(problem: Mapping[str, Any]) -> Fix:
-    """Return a problem's Fix. Its commands are kept only if the text ends with them, so the two always agree."""
+    """Return a problem's Fix.
+
+    The problem's "commands" are kept only if its "fix" text ends with the same commands, so that the two never
+    disagree.
+    """
     whole = problem["fix"]
     try:
         commands = [
@@ -156,7 +160,7 @@ def fix_of(problem: Mapping[str, Any]) -> Fix:
 
 
 def problem_of(problem_id: str, severity: str, message: str, fix: str) -> Problem:
-    """A problem of either severity, as plain data. fix may be a Fix."""
+    """Return a Problem of the given severity as plain data. If `fix` is a Fix, its commands are included."""
     problem: Problem = {"id": problem_id, "severity": severity, "message": message, "fix": str(fix)}
     if isinstance(fix, Fix) and fix.commands:
         problem["commands"] = list(fix.commands)

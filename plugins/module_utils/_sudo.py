@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 # The groups that distributions' sudoers files let use sudo.
 SUDO_GROUPS = ("sudo", "wheel", "admin")
-# One sample is enough if sudo is faster than the first limit or slower than the second.
+# sudo is timed again only if a run takes between these two limits. Otherwise it is clearly fast or clearly slow.
 _QUICK_SECONDS = 0.2
 _ENOUGH_SECONDS = 1.0
 # A lookup of the host's own name counts as failed after this time.
@@ -51,7 +51,8 @@ _KNOWN_ERRORS = {
     "Interaction is required": ("password_required", "sudo requires a password"),
 }
 PROMPT_UNKNOWN = "prompt_unknown"
-# All possible statuses, and the reasons that this module words itself.
+# STATUSES has every status that the sudo check can report. REASONS has the explanations that come from _KNOWN_ERRORS
+# rather than from sudo's own output.
 STATUSES = frozenset(
     {"root", "passwordless", "password_ok", PROMPT_UNKNOWN, "timed_out", "sudo_missing"}
     | {status for status, _meaning in _KNOWN_ERRORS.values()}
@@ -80,7 +81,7 @@ class Finding(NamedTuple):
     status: str
     seconds: list[float]
     reason: str
-    # If sudo requires a terminal, the status of a run with one.
+    # If sudo requires a terminal, the status of a second run that had a terminal.
     with_tty: str | None = None
     # If sudo accepted a password, the prompt that it showed.
     asked: str = PROMPT
@@ -126,9 +127,10 @@ def classify(attempt: Attempt) -> tuple[str, str]:
 
 
 def finds(asked: str, wrapped: bool) -> bool:
-    """Return whether Ansible would recognize its prompt in sudo's prompt line `asked`.
+    """Return whether Ansible would recognize `asked`, the line that sudo printed, as its password prompt.
 
-    `wrapped` is true if Ansible also recognizes it inside the prompt of sudo-rs.
+    sudo-rs wraps the prompt as "[sudo: PROMPT] ...". `wrapped` is true if this version of Ansible recognizes that form
+    too.
     """
     return asked.startswith(PROMPT) or (wrapped and f"[sudo: {PROMPT}" in asked)
 
@@ -208,6 +210,6 @@ def measure(
     try:
         login = Login(*login_pending.result(waited + _LOOKUP_SECONDS))
     except ChildError:
-        # The user database did not respond.
+        # The user database did not respond, so report the numeric user ID and no groups.
         login = Login(str(os.getuid()), [])
     return SudoRuns(finding, login, kernel_name, bool(lookup.addresses))

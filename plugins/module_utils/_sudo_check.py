@@ -23,7 +23,8 @@ class Control(NamedTuple):
     """The connection settings that only the control node knows.
 
     `timeout` is the connection's timeout in seconds, or None; Ansible waits for sudo 2 s longer than that. `program` is
-    sudo with its options. `wrapped_prompt` is true if Ansible recognizes its prompt inside that of sudo-rs.
+    sudo with its options. `wrapped_prompt` is true if Ansible recognizes its password prompt even when sudo-rs wraps it
+    in other text.
     """
 
     password: str | None
@@ -34,7 +35,7 @@ class Control(NamedTuple):
 
 
 def control_from(params: dict[str, Any]) -> Control:
-    """Read the module option that the action plugin fills in."""
+    """Build a Control from the module's `control` option, which the action plugin fills in."""
     encoded = params["become_password"]
     password = base64.b64decode(encoded).decode() if encoded else None
     return Control(
@@ -61,7 +62,10 @@ def check_sudo(control: Control, samples: int, timeout: float) -> SudoRuns:
 
 
 def measured(runs: SudoRuns) -> dict[str, Any]:
-    """Return the raw measurements. The control node evaluates them, so that no message comes from a host."""
+    """Return the raw measurements.
+
+    The control node evaluates them, so that no message shown to the user is written by an untrusted host.
+    """
     return {
         **runs._asdict(),
         "finding": runs.finding._asdict(),
@@ -107,7 +111,8 @@ def judge(
 def _median(seconds: Sequence[float]) -> float:
     if len(seconds) == 1:
         return seconds[0]
-    # Imported here because it takes as long to load as Python does to start, and a fast sudo has only one sample.
+    # Import statistics only if it is needed: it takes as long to load as Python does to start, and a fast sudo has only
+    # one sample.
     import statistics  # pylint: disable=import-outside-toplevel
 
     return statistics.median(seconds)
@@ -139,7 +144,7 @@ def _grant(login: Login, install: bool = False) -> Fix:
 
 def _passwordless(login: Login) -> Command:
     rule = shlex.quote(f"{login.user} ALL=(ALL:ALL) NOPASSWD: ALL")
-    # sudo ignores a file with a dot in its name.
+    # Replace the dots in the user name, because sudo ignores a file in sudoers.d with a dot in its name.
     path = shlex.quote(f"/etc/sudoers.d/90-{login.user.replace('.', '_')}")
     return on_host(
         f"echo {rule} | EDITOR='tee -a' visudo -f {path}", purpose="To allow passwordless sudo"

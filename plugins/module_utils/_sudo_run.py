@@ -60,7 +60,7 @@ def run_sudo(
     master, slave = pty.openpty() if tty else (-1, -1)
     started = time.monotonic()
     try:
-        # AnsibleModule.run_command supports neither a timeout nor a terminal.
+        # Use subprocess, because AnsibleModule.run_command supports neither a timeout nor a terminal.
         process = subprocess.Popen(  # pylint: disable=ansible-bad-function
             [*sudo_with(program, ask), "true"],
             stdin=subprocess.PIPE,

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Finish what Kubespray leaves undone: remove leftovers, and restart components. Functions raise AskError."""
+"""Finish a settings change after Kubespray has run: remove leftovers, and restart components.
+
+The functions raise AskError if a command fails.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,10 @@ _ROLLOUT_SECONDS = 1800.0
 
 
 def follow_up(host: Host, entry: Mapping[str, str], check_mode: bool) -> bool:
-    """Run one follow-up action. Return True if it changed something, or would in check mode."""
+    """Run one cleanup action from the plan, such as deleting a file or an object that Kubespray left behind.
+
+    Return True if it changed something, or would in check mode.
+    """
     action, target = entry["action"], entry["target"]
     if action in ("file", "line"):
         return _edit(action, target, check_mode)
@@ -62,7 +68,7 @@ def _command(host: Host, action: str, target: str) -> list[str]:
         present = taints if action == "taint" else node["metadata"].get("labels", ())
         return host.kubectl(action, "node", name, f"{key}-") if key in present else []
     found = host.get(target)
-    # Another tool may have taken over the object since the plan was made.
+    # Do not delete an object that is gone, or that another tool has taken over since the plan was made.
     if not found or ownership.has_other_owner(found):
         return []
     kind, namespace, name = target.split("/")
@@ -83,7 +89,8 @@ def _edit(action: str, target: str, check_mode: bool) -> bool:
         restarts.replace(Path(path).resolve(), kept)
     else:
         os.unlink(path)
-        # An empty directory would hide the _default mirror.
+        # Remove the registry's directory too. While it exists, even empty, containerd does not fall back to the mirror
+        # configured in _default.
         if path.endswith("/hosts.toml"):
             with suppress(OSError):
                 os.rmdir(os.path.dirname(path))
@@ -109,7 +116,7 @@ def _rewrite(host: Host, resource: str) -> str | None:
                 AskError,
             )
     except AskError:
-        # The error of kubectl may quote a Secret.
+        # Do not include kubectl's error in the message, because it may quote a Secret.
         return f"kubectl could not rewrite all {resource}"
     return None
 

@@ -14,9 +14,9 @@ from typing import Any, Iterator, Mapping
 from . import entries, ownership, settings
 
 KINDS = "configmaps,daemonsets,deployments"
-# Marker entry for an object whose field managers show a manual edit.
+# The name of an extra entry that marks an object as edited by hand, according to its managedFields.
 EDITED = "edited"
-# Marker that replaces all entries of an object that is too large to compare, such as a user's dashboard.
+# The name of the single entry reported for an object that is too large to compare, such as a user's dashboard.
 TOO_LARGE = "too large"
 _APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _ALWAYS = ("coredns", "kube-proxy")
@@ -44,7 +44,7 @@ def rows(listed: Mapping[str, Any]) -> Iterator[dict[str, str]]:
 def _is_edited(item: Mapping[str, Any]) -> bool:
     if item["metadata"]["name"] != "kube-proxy":
         return ownership.has_other_owner(item)
-    # kube-proxy has more legitimate field managers: Kubespray replaces the API address in its ConfigMap, and
-    # stored_arguments drops old feature gates.
+    # For kube-proxy, kubectl is a legitimate field manager besides kubeadm: Kubespray uses it to replace the API
+    # address in the ConfigMap, and the stored_arguments action to drop old feature gates.
     managers = {each.get("manager") for each in item["metadata"].get("managedFields") or ()}
     return bool(managers - {"kubeadm", "kubectl", "kubectl-replace"})

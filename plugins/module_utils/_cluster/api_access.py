@@ -21,7 +21,7 @@ FLAGS = (
     "service-account-issuer", "token-auth-file",
 )  # fmt: skip
 _FLAG = re.compile(r"""^\s*- (["']?)--([a-z-]+)=(.*?)\1[ \t]*$""", re.MULTILINE)
-# Regular expressions, because hosts may have no YAML parser.
+# The encryption configuration is parsed with regular expressions, because hosts may have no YAML parser.
 _PROVIDER = re.compile(r"""\b(aescbc|aesgcm|secretbox|kms)["']?\s*:""")
 _KEY_NAME = re.compile(r"""\bname["']?\s*:\s*["']?([^\s"',}]+)""")
 _RESOURCES = re.compile(

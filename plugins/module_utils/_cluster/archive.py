@@ -5,10 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The snapshot archive, and the one reader that both backup and restore use. The database is always streamed.
+"""Write and read the etcd snapshot archive, for both backup and restore.
 
-It is a gzipped tar of manifest.json, snapshot.db, and certificate files under their absolute paths. Archives of
-release 0.1.0 have no manifest. Entries are never extracted by their own names.
+The archive is a gzipped tar of manifest.json, snapshot.db, and certificate files under their absolute paths. Archives
+of release 0.1.0 have no manifest. The database is streamed, never held in memory, and the name of an entry is never
+used as a path to write to.
 """
 
 from __future__ import annotations
@@ -32,7 +33,7 @@ FORMAT = 1
 ETCD, KUBERNETES = "etcd", "kubernetes"
 ENCRYPTION, KEYS = installed.ENCRYPTION, installed.KEYS
 _CHUNK = 2**20
-# All files but the database are held in memory.
+# The size limit for the archive's files other than the database, because they are held in memory.
 _MAX_FILE_BYTES = 64 * 2**20
 
 
@@ -53,7 +54,7 @@ class Archive:
     encrypted: bool = False
 
     def key_files(self, kind: str) -> dict[str, bytes]:
-        """Return the files that a rebuild installs for `kind` (ETCD or KUBERNETES), keyed by base name."""
+        """Return the keys and certificates to install on a fresh host for `kind` (ETCD or KUBERNETES), by file name."""
         if kind not in self.ca_paths:
             return {}
         directory = posixpath.dirname(self.ca_paths[kind])
@@ -151,7 +152,7 @@ def read(path: Path, database: IO[bytes] | None = None) -> Archive:
                     raise ArchiveError(f"has more than {_MAX_FILE_BYTES >> 20} MiB of certificates")
                 if content:
                     files[entry.name] = content.read()
-            # gzip verifies its CRC only at the end, which tar does not reach.
+            # Read the stream to its end: gzip verifies its CRC only there, and tarfile stops reading earlier.
             while stream.read(_CHUNK):
                 pass
     except (EOFError, gzip.BadGzipFile, tarfile.TarError, zlib.error) as exc:

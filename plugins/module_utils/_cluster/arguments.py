@@ -45,7 +45,8 @@ def _ask(binary: str, trial: Mapping[str, Any]) -> list[str]:
     if trial["kind"] == "plugins":
         known = re.findall(r"\w+", _output(binary, "--help"))
         return [name for name in names if name not in known]
-    # The kubelet prints its version before it checks the gates, and reads its configuration afterwards.
+    # `stop` makes the binary exit right after it has validated the feature gates. With --version the kubelet would exit
+    # before that, so it gets a configuration file that does not exist.
     stop = "--config=/dev/null/none" if trial["component"] == "kubelet" else "--version"
     return _GATE_ERROR.findall(_output(binary, f"--feature-gates={','.join(names)}", stop))[:1]
 
@@ -59,7 +60,8 @@ def _output(*argv: str) -> str:
 def _binary(component: str, source: str, bin_dir: str) -> Iterator[str]:
     """Yield the path of the component's binary. `source` is a downloaded file or a container image."""
     if source.startswith("/"):
-        # The default download directory is under /tmp, where any user can create files.
+        # Do not execute a file that another user owns: the default download directory is under /tmp, where anyone can
+        # create files.
         if any(os.lstat(each).st_uid != os.geteuid() for each in (source, os.path.dirname(source))):
             raise AskError(f"{source} belongs to another user")
         yield source

@@ -17,8 +17,8 @@ from urllib.parse import quote
 
 from .._commands import CommandTimeoutError, run, run_read_only, timed_out
 
-# Proxy variables and the tools' own variables could redirect requests. etcdctl also fails if an option is set by both a
-# variable and a flag.
+# A command prefix that clears the environment. Proxy variables and variables such as KUBECONFIG could redirect
+# requests, and etcdctl fails if an option is set by both a variable and a flag.
 BARE = ["/usr/bin/env", "-i", "PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "ETCDCTL_API=3"]
 _MAX_OUTPUT = 32 * 1024 * 1024
 _MAX_ERROR = 300
@@ -26,7 +26,8 @@ _MAX_ERROR = 300
 _AT_ONCE = 4
 # Items per list request, so that the size of a response does not grow with the cluster.
 _PAGE = 500
-# Must be less than k8n_probe_timeout.
+# The time limit for fetching all pages of one list. It must be less than k8n_probe_timeout, the limit of the whole
+# task.
 _LIST_SECONDS = 60.0
 _COMMAND_SECONDS = 120.0
 
@@ -66,7 +67,7 @@ def ask(argv: list[str], timeout: float) -> Any:
         answer = json.loads(done["stdout"])
     except ValueError:
         answer = None
-    # etcdctl prints an empty list if no endpoint responded.
+    # Treat an empty value as a failure, because etcdctl prints an empty list if no endpoint responded.
     if not answer:
         raise AskError(_reason(done, argv[0]))
     return answer
@@ -125,7 +126,7 @@ def ask_pages(
 
 
 def _reason(done: dict[str, Any], program: str) -> str:
-    """Return the last line of standard error, which is where these tools print the cause."""
+    """Return the last line of a failed command's stderr, which is where kubectl and etcdctl print the cause."""
     lines = [" ".join(line.split()) for line in done["stderr"].splitlines() if line.strip()]
     said = lines[-1] if lines else f"{program} exited with status {done['rc']} and no output"
     return said[:_MAX_ERROR]

@@ -25,8 +25,8 @@ from .._host.x509 import PEM, elements, signed_parts
 _EMBEDDED = re.compile(r"^\s*client-certificate-data:\s*(\S+)\s*$", re.MULTILINE)
 _NAMED = 5
 
-# Certificate categories, by the tool that issues and can renew them. ROTATED: the kubelet renews the certificate
-# itself. LOGIN: a client certificate embedded in the kubelet's kubeconfig.
+# Certificate categories, named after whatever issues and can renew the certificate. ROTATED is one that the kubelet
+# renews itself, LOGIN a client certificate embedded in the kubelet's kubeconfig, and AUTHORITY a CA.
 KUBEADM, KUBELET, ROTATED, LOGIN, AUTHORITY, ETCD, OTHER = (
     "kubeadm", "kubelet", "rotated", "login", "authority", "etcd", "other",
 )  # fmt: skip
@@ -48,7 +48,7 @@ _MAKERS = {
 
 # The DER tags (X.690) that the parser needs.
 _EXTENSIONS, _UTC_TIME, _GENERALIZED_TIME, _DNS, _IP = 0xA3, 0x17, 0x18, 0x82, 0x87
-# 2.5.29.17, subjectAltName.
+# The DER encoding of the OID 2.5.29.17 (subjectAltName).
 _ALTERNATIVE_NAMES = b"\x55\x1d\x11"
 
 
@@ -96,7 +96,8 @@ def dates(patterns: Sequence[str]) -> tuple[list[dict[str, Any]], list[str]]:
         if found:
             ends.append({"path": path, "not_after": min(found)})
         elif not path.endswith(".conf"):
-            # A kubeconfig may name a file instead of holding a certificate.
+            # Only a certificate file counts as unreadable if it has no certificate. A kubeconfig (*.conf) may refer to
+            # a separate file instead.
             unreadable.append(path)
     ends.sort(key=lambda end: (end["not_after"], end["path"]))
     return ends, unreadable

@@ -44,7 +44,10 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
 
 
 def settled(found: Mapping[str, Any]) -> bool:
-    """Return whether polling can stop. A missing manifest is no reason to wait, since it will not appear."""
+    """Return whether the result of collect() shows nothing that is still starting, so that polling can stop.
+
+    A component without a manifest is not waited for, since it will never start.
+    """
     starting = [each for each in found["components"] or () if each["error"]]
     return found["readyz"] == "ok" and not starting and not found["api_services"]
 
@@ -85,7 +88,7 @@ def _healthz(options: Mapping[str, str], default_port: int, timeout: float) -> s
     address = options.get("bind-address", "0.0.0.0")
     address = "127.0.0.1" if address in ("0.0.0.0", "::") else address
     url = f"https://{f'[{address}]' if ':' in address else address}:{port}/healthz"
-    # These components sign their own serving certificates.
+    # Skip TLS verification, because the controller manager and the scheduler use self-signed serving certificates.
     response = client({}, timeout, False)("GET", url)
     if response.error is None and response.status in (200, 206, 401, 403):
         return None

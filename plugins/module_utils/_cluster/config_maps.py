@@ -49,7 +49,7 @@ def _written(config_map: Any) -> tuple[str, str]:
 def _started(pod: Any) -> tuple[str, str]:
     """Return the DaemonSet and start time of a running pod, or two empty strings.
 
-    The creation time is a lower bound, in case the node's clock is behind.
+    The start time is never earlier than the pod's creation time, even if the node's clock is behind.
     """
     metadata, states = (
         pod["metadata"],

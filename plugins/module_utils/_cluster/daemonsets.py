@@ -19,7 +19,8 @@ from .pods import Workload
 _CRITICAL = "system-node-critical"
 # Labels that the kubelet restores if they are removed, mapped to the nodeInfo field with their value.
 _OF_THE_KUBELET = {"kubernetes.io/os": "operatingSystem", "kubernetes.io/arch": "architecture"}
-# A system-node-critical DaemonSet is not expected to exclude a node by this label.
+# The label by which a DaemonSet can exclude a single node. If a system-node-critical DaemonSet does so, the node is
+# still reported as lacking its pod.
 _NAME = "kubernetes.io/hostname"
 _KEEPS_AWAY = ("NoSchedule", "NoExecute")
 
@@ -86,7 +87,7 @@ def is_expected_on(spec: Any, node: Any, by_name: bool = False) -> bool:
         _fits(term, labels, critical) for term in required["nodeSelectorTerms"]
     ):
         return False
-    # The DaemonSet controller adds tolerations for the built-in node.kubernetes.io taints.
+    # Ignore the built-in node.kubernetes.io taints, because the DaemonSet controller adds tolerations for them.
     return all(
         taint["key"].startswith("node.kubernetes.io/")
         or any(_tolerates(each, taint) for each in spec.get("tolerations") or ())

@@ -45,8 +45,8 @@ def missing_images(expected: Mapping[str, Any]) -> list[str]:
 
 
 def _is_intact(path: Path, checksum: str, extracted: bool) -> bool:
-    # The default download directory is under /tmp. If another user owns it, the download role must run to take
-    # ownership.
+    # Do not trust a file if it or its directory belongs to another user or is world-writable (the default directory is
+    # under /tmp). Kubespray's download role then runs, and takes ownership.
     if any(
         each.stat().st_uid != os.geteuid() or each.stat().st_mode & 0o002
         for each in (path, path.parent)

@@ -51,7 +51,8 @@ def collect(
             **{name: partial(listed, *listing) for name, listing in LISTS.items()},
         }
     )
-    # Without the nodes, no pod is known to have a spare node, which only makes the waves smaller.
+    # Tolerate a failure to list the nodes. No pod is then known to fit on another node, so the planner just drains
+    # fewer nodes at a time.
     found["errors"].pop("nodes", None)
     if found["errors"]:
         return {"nodes": None, "errors": found["errors"]}
@@ -109,7 +110,8 @@ def keep_volume(volume: Any) -> dict[str, Any]:
         "claim": f"{claim['namespace']}/{claim['name']}" if claim else "",
         "local": "local" in spec or "hostPath" in spec,
         "required": required,
-        # Several terms are ORed, so only a single term can pin the volume.
+        # The label values, such as a host name, to which the volume is pinned. Several nodeSelectorTerms are ORed, so a
+        # volume with more than one is not pinned.
         "only": [
             each["values"][0]
             for each in (terms[0].get("matchExpressions") or () if len(terms) == 1 else ())
@@ -156,10 +158,11 @@ def _covering(pod: Any, budgets: Any) -> list[Any]:
 
 
 def _evictions(pods: Any, budgets: Any, pinned: set[str]) -> dict[str, Any]:
-    """Return the budgets and pods for which the eviction API would refuse.
+    """Return the PodDisruptionBudgets that would block an eviction, and the pods covered by several budgets.
 
-    A pod with a claim in `pinned` cannot start before the uncordon, so its eviction uses up a disruption for the whole
-    drain. Neither list is truncated, because the user accepts budgets by name.
+    A pod with a volume claim in `pinned` cannot restart until its node is uncordoned, so it uses up one of its budget's
+    disruptions for the whole drain. The lists are never truncated, because the user needs a budget's name to override
+    it.
     """
     forbidden, overlapping = set(), []
     used: Counter[str] = Counter()
@@ -195,11 +198,13 @@ def spread(ready: Iterable[tuple[str, str]]) -> dict[str, dict[str, int]]:
 def loads(
     lists: Mapping[str, Any], nodes: Collection[str], selected: Mapping[str, Collection[str]]
 ) -> dict[str, dict[str, Any]]:
-    """Return what stops with each node, for choosing the nodes that can go down together. `lists` follows LISTS.
+    """Return the workloads that stop with each node, for choosing the nodes that can go down together.
 
-    For "spread", see spread(). "budgeted" has an entry for each pod under a PodDisruptionBudget, with the result of
-    Placement.spare(). Pods that a drain leaves count too, because a reboot stops them: those of DaemonSets, and those
-    outside the node's entry in `selected`.
+    `lists` has the API lists named in LISTS. In the result, "spread" is described in spread(), and "budgeted" has an
+    entry for each pod under a PodDisruptionBudget, with the other nodes that could run it.
+
+    Pods that a drain does not evict count too, because a reboot stops them: DaemonSet pods, and pods that are not in
+    `selected[node]`.
     """
     alive = [pod for pod in lists["pods"] if not pod["over"]]
     places = placement.Placement(alive, lists["volumes"], lists["nodes"] or ())

@@ -28,7 +28,8 @@ _SERVER = re.compile(r"^( *server: https://)(\S+)", re.MULTILINE)
 _ENDPOINT = re.compile(r"^(controlPlaneEndpoint: [\"']?)([^\"'\s]+)", re.MULTILINE)
 _LOCAL = ("127.0.0.1:", "localhost:", "[::1]:")
 _OF_PODS = ("controller-manager.conf", "scheduler.conf")
-# Namespace, name, data key and address pattern. Joining hosts read the first two ConfigMaps.
+# The ConfigMaps that contain the API address, as (namespace, name, data key, pattern that matches the address). kubeadm
+# join reads the first two.
 _MAPS = (
     ("kube-public", "cluster-info", "kubeconfig", _SERVER),
     ("kube-system", "kubeadm-config", "ClusterConfiguration", _ENDPOINT),
@@ -63,7 +64,8 @@ def _files(places: Places, endpoint: str, timeout: float, check_mode: bool) -> I
     if not found or found[2].startswith(_LOCAL) or found[2] in (endpoint, own.partition("//")[2]):
         return
     old = f"server: https://{found[2]}\n"
-    # Update admin.conf last: its old address is how a rerun detects an interrupted run.
+    # Update admin.conf last. The code above finds the old address in that file, so a rerun after an interruption can
+    # still finish the other files.
     for path in (
         *(folder / name for name in ("kubelet.conf", *_OF_PODS)),
         Path(places.login),

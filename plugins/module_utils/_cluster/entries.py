@@ -100,7 +100,10 @@ def digests(entries: Iterable[Entry]) -> set[str]:
 
 
 def normal(name: str, value: str) -> str:
-    """Normalize a value for comparison: the API server and kubeadm reformat quantities and durations."""
+    """Normalize a value for comparison, because the API server and kubeadm reformat quantities and durations.
+
+    For example, 1m and 60s are the same duration.
+    """
     value = value.strip("\"'")
     quantity = _QUANTITY.fullmatch(value)
     if quantity and "resources." in name:

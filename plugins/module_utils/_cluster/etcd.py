@@ -163,7 +163,7 @@ def status(answer: Any) -> dict[str, Any]:
     return {
         "cluster": _hex(said["header"]["cluster_id"]),
         "member": _hex(said["header"]["member_id"]),
-        # etcdctl omits fields whose value is 0.
+        # Default to 0, because etcdctl omits fields whose value is 0.
         "leader": _hex(said.get("leader", 0)),
         "term": int(said.get("raftTerm", 0)),
         "version": str(said.get("version", "")),

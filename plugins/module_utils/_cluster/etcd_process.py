@@ -22,10 +22,11 @@ from .static_pod import exit_message
 from .waiting import wait_until_ok
 
 _ASK_SECONDS = 10.0
-# Under /run, so that the drop-in disappears at reboot and Kubespray's files stay unchanged.
+# The systemd drop-in that makes etcd join an existing cluster. It is under /run, so that it disappears at reboot and
+# Kubespray's files stay unchanged.
 _DROP_IN = Path("/run/systemd/system/etcd.service.d/k8n-join.conf")
 _TEMPORARY = "# Temporary: k8n.cluster is joining this member to etcd.\n"
-# The kubelet may be starting the pod at the moment its manifest is removed.
+# The pause after removing the manifest, before checking that the pod has stopped: the kubelet may just be starting it.
 _SETTLE_SECONDS = 3.0
 
 
@@ -115,14 +116,14 @@ class StaticPod:
             lambda flag: f"{flag[1]}={','.join(peers)}\n{flag[1]}-state=existing",
             content,
         )
-        # The kubelet ignores names that start with a dot.
+        # Write to a dotfile and rename it. The kubelet ignores dotfiles, so it never reads a partial manifest.
         hidden = self._manifest.with_name(f".{self._manifest.name}")
         hidden.touch(0o600)
         hidden.write_text(_TEMPORARY + content, encoding="utf-8")
         hidden.replace(self._manifest)
         wait_until_ok(self._not_serving, self._timeout, RecoveryError)
-        # Restart with the original manifest: once etcd has data, it ignores both flags. The member is still a learner,
-        # so the restart cannot break quorum.
+        # Restart with the original manifest: once etcd has data, it ignores --initial-cluster and
+        # --initial-cluster-state. The member is still a learner, so the restart cannot break quorum.
         self.stop()
         self.start()
 

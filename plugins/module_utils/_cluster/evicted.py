@@ -5,9 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Record the readiness of a node's workloads before a drain, and find those that have not recovered.
+"""Count the ready pods of a node's workloads before a drain, and find the workloads that have not recovered.
 
-The records stay on the first control plane host, so that a resumed run finds them. Functions raise AskError.
+The counts are stored in files on the first control plane host, so that a resumed run finds them. Functions raise
+AskError.
 """
 
 from __future__ import annotations
@@ -64,7 +65,7 @@ def _pod(item: Any) -> Pod:
 
 
 class Records:
-    """One file for each node, with the number of ready pods by workload."""
+    """The ready pod counts by workload from before each drain, stored in one file for each node."""
 
     def __init__(self, kube_config_dir: str, listed: Lister) -> None:
         self._directory, self._listed = Path(kube_config_dir, "k8n-evicted"), listed
@@ -104,7 +105,7 @@ class Records:
         return slow
 
     def _budgets(self, pods: Sequence[Pod]) -> Iterator[str]:
-        """Yield the PodDisruptionBudgets that allow fewer disruptions than they cover pods on one node."""
+        """Yield the PodDisruptionBudgets that cover more pods on a single node than they allow to be disrupted."""
         by_namespace: dict[str, list[Pod]] = {}
         for pod in pods:
             by_namespace.setdefault(pod.workload.split("/")[1], []).append(pod)
@@ -130,7 +131,7 @@ class Records:
         before = {workload: count for node in nodes for workload, count in self._read(node).items()}
         for workload, count in before.items():
             kind, _slash, name = workload.partition("/")
-            # A ReplicaSet is named after its Deployment, plus a hash.
+            # Users list Deployments in `accepted`, so also try a ReplicaSet's name without its hash suffix.
             if name not in accepted and not (
                 kind == "ReplicaSet" and name.rpartition("-")[0] in accepted
             ):

@@ -23,7 +23,8 @@ from .evicted import Lister
 
 # The Job's name ends with this host's Unix time in milliseconds.
 _NAME = re.compile(r"upgrade-health-check-(\d{10})\d{3}")
-# kubeadm polls the Job once a second for 15 s.
+# kubeadm waits 15 s for the Job, polling once a second, so a Job that took _LATE_SECONDS or more was too slow for it.
+# Jobs older than _RECENT_SECONDS are ignored.
 _LATE_SECONDS, _RECENT_SECONDS = 14, 180
 _WAIT_SECONDS, _POLL_SECONDS = 90, 2
 _LEADERS = ("kube-controller-manager", "kube-scheduler")
@@ -33,7 +34,10 @@ _COMPLETED = "/api/v1/namespaces/kube-system/events?fieldSelector=involvedObject
 
 
 def was_late(listed: Lister) -> bool:
-    """Return whether the newest Job completed after kubeadm timed out. Uses Events, which outlive the Job."""
+    """Return whether the newest health check Job completed after kubeadm had stopped waiting for it.
+
+    This reads the Job's Events, because the Job itself may already be deleted.
+    """
     since, deadline = time.time() - _RECENT_SECONDS, time.monotonic() + _WAIT_SECONDS
     while time.monotonic() < deadline:
         with suppress(AskError):

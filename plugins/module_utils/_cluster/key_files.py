@@ -19,8 +19,9 @@ from typing import Mapping, Sequence
 
 
 def read(directory: Path, patterns: Sequence[str]) -> dict[str, str]:
-    """Return the matching files in base64. Symlinks are skipped: Kubespray uses them as aliases of a host's
-    certificate.
+    """Return the content of the matching files in base64, by name.
+
+    Symlinks are skipped, because Kubespray uses them only as aliases of a host's certificate.
     """
     return {
         path.name: base64.b64encode(path.read_bytes()).decode()

@@ -65,7 +65,7 @@ class Places:
 
     def get(self, timeout: float) -> list[str]:
         """Return a `kubectl get --raw` command, to which the caller appends an API path."""
-        # Without --raw, kubectl writes a cache to root's home directory.
+        # The command uses --raw, because kubectl would otherwise write a cache to root's home directory.
         return [*self.command, f"--request-timeout={max(1, int(timeout * 0.8))}s", "get", "--raw"]
 
 
@@ -90,7 +90,7 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
 
     first = ask_all({"version": version})
     if first["version"] is None:
-        # Skip the other queries, which would time out in the same way.
+        # The API server does not respond, so skip the other queries, which would time out too.
         errors = dict.fromkeys(_KEYS, first["errors"]["version"])
         return {
             **nothing,
@@ -164,7 +164,8 @@ def settled(found: Mapping[str, Any]) -> bool:
     return (
         bool(nodes_there)
         and all(node["ready"] == "True" for node in nodes_there)
-        # On a new node, flannel's pod is ready shortly before it annotates the Node.
+        # Wait until flannel has annotated either all nodes or none. On a new node, its pod is ready shortly before the
+        # annotation appears.
         and len({node["in_flannel"] for node in nodes_there}) == 1
         and pods_there is not None
         and not pods_there["not_well"]

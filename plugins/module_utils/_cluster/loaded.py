@@ -19,7 +19,7 @@ from .._host.control_plane import flags
 from .._host.files import assignments, text
 from .ask import BARE, AskError, ask, read
 
-# In the order in which they restart.
+# The systemd units and static pods to check, in the order in which they are restarted.
 UNITS = ("etcd", "etcd-events", "containerd", "crio", "kubelet")
 PODS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "nginx-proxy", "haproxy")
 _FILES = {
@@ -87,7 +87,7 @@ def _pods(crictl: str, kube_config_dir: str, timeout: float) -> Iterator[Compone
             [crictl, "ps", "--label=io.kubernetes.pod.namespace=kube-system", "-o", "json"], timeout
         )
     except AskError:
-        # Another check reports a container runtime that is down.
+        # If the container runtime is down, report no static pods. Another check reports the runtime.
         return
     for each in sorted(listed.get("containers", ()), key=lambda each: each["metadata"]["name"]):
         name = each["metadata"]["name"]
@@ -121,7 +121,8 @@ def _is_changed(component: Component, path: str) -> bool:
             written = assignments(text(path) or "")
             names = filter(_ETCD_SETTING.match, written)
             return bool(running) and any(written[name] != running.get(name) for name in names)
-        # A single-file bind mount keeps the old content when Ansible replaces the file.
+        # If a single file is bind-mounted into the container and Ansible has replaced it on the host, the container
+        # still sees the old content. Compare the two.
         if component.sandbox and not os.path.samefile(path, f"{process}/root{path}"):
             return text(path) != text(f"{process}/root{path}")
         ticks = int((text(f"{process}/stat") or "").rpartition(")")[2].split()[19])

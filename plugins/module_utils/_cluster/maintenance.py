@@ -24,7 +24,8 @@ RUNTIME_PACKAGES = (
     "containerd", "containerd.io", "cri-dockerd", "cri-o", "docker-ce", "docker-ce-cli", "docker.io", "kubeadm",
     "kubelet",
 )  # fmt: skip
-# Without one of these, nothing creates /run/reboot-required.
+# The files of the Debian packages that create /run/reboot-required. If neither exists, the absence of that marker
+# proves nothing.
 _NOTIFIERS = (
     "usr/share/update-notifier/notify-reboot-required",
     "etc/kernel/postinst.d/unattended-upgrades",
@@ -41,7 +42,8 @@ _TIMEOUT_SECONDS = 30.0
 def collect(root: Path = Path("/")) -> dict[str, Any]:
     """The result of maintenance_probe. Raises OSError and AskError."""
     manager = "dnf" if shutil.which("dnf") else "apt" if shutil.which("apt-get") else ""
-    # A container keeps the kernel's boot ID when it restarts, but not the start time of its init.
+    # The start time of PID 1. If the host is a container, a restart changes this time but not the kernel's boot ID, so
+    # both are needed to detect a reboot.
     started = (root / "proc/1/stat").read_bytes().rpartition(b")")[2].split()[19].decode()
     found = identity(root)
     return {
@@ -79,7 +81,10 @@ def reboot_required(root: Path) -> bool | None:
 
 
 def _new_kernel(root: Path) -> bool | None:
-    """Whether a kernel was installed since boot. dpkg sets the mtime to the build time, so this reads the ctime."""
+    """Return whether a kernel was installed since boot, or None if unknown.
+
+    This uses the ctime of the kernel images, because dpkg sets their mtime to the build time.
+    """
     booted = re.search(r"^btime (\d+)", text(root / "proc/stat") or "", re.MULTILINE)
     images = {each.name: each.lstat().st_ctime for each in root.glob("boot/vmlinuz-*")}
     if not booted or f"vmlinuz-{os.uname().release}" not in images:

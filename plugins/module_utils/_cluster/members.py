@@ -7,7 +7,7 @@
 
 """Remove an etcd member, and update the etcd endpoints of this host's API server.
 
-No Kubespray playbook does the first without resetting the whole host, or the second without an upgrade. Kubespray's
+Kubespray's playbooks remove a member only by resetting the whole host, and update the endpoints only in an upgrade. Its
 docs/operations/nodes.md describes both as manual steps.
 """
 
@@ -63,7 +63,7 @@ def remove(member: str, bin_dir: str, timeout: float) -> bool:
             f"{why}, and all remaining members must be healthy before one is removed"
         )
     output([*etcdctl, "member", "remove", member], _COMMAND_SECONDS, "etcdctl", MembersError)
-    # If the removed member was the leader, the others must elect a new one.
+    # Wait until the remaining members are healthy: if the removed member was the leader, they must elect a new one.
     wait_until_ok(lambda: _unhealthy_member(etcdctl, member), timeout, MembersError)
     return True
 
@@ -86,8 +86,8 @@ def update_etcd_servers(places: Places, is_first: bool, timeout: float) -> bool:
         pods = _servers(places)
         replace(manifest, _FLAG.sub(lambda found: found.group(1) + members, before))
         wait_until_ok(lambda: _not_restarted(places, pods), timeout, MembersError)
-    # Wait even if nothing changed: an earlier run may have timed out here, and the next host's API server restarts
-    # after this.
+    # Wait for this API server even if nothing changed: an earlier run may have timed out while it was restarting, and
+    # the playbook restarts the next host's API server as soon as this returns.
     wait_until_ok(
         lambda: api_server_error(places.bin_dir, places.kube_config_dir, before),
         timeout,
@@ -141,7 +141,10 @@ def _servers(places: Places) -> list[str]:
 
 
 def _not_restarted(places: Places, pods: Sequence[str]) -> str | None:
-    """Return an error message until the API server pod is replaced. The kubelet rereads manifests every 20 s."""
+    """Return an error message while the API server still runs in one of the old `pods`, otherwise None.
+
+    The replacement can take a while, because the kubelet rereads manifests only every 20 s.
+    """
     try:
         now = _servers(places)
     except MembersError as exc:

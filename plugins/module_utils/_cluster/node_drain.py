@@ -51,13 +51,13 @@ def drain(
 
 
 def uncordon(kubectl: Kubectl, node: str) -> bool:
-    """Returns whether anything changed; raises KubectlError."""
+    """Uncordon a node, and return whether it was cordoned. Raises KubectlError."""
     return _set_schedulable(kubectl, "uncordon", node, _UNCORDON_RETRIES)
 
 
 def _set_schedulable(kubectl: Kubectl, verb: str, node: str, retries: int) -> bool:
     def confirmed(argv: Sequence[str]) -> tuple[int, str, str]:
-        # kubectl can exit with 0 after it failed to patch the node.
+        # Also check stderr, because kubectl can exit with 0 after it failed to patch the node.
         status, printed, error = kubectl(argv)
         return status or int(f"unable to {verb}" in error), printed, error
 

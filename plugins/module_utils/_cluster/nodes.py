@@ -19,7 +19,7 @@ _FLANNEL = "flannel.alpha.coreos.com/kube-subnet-manager"
 
 
 def keep(node: Any) -> dict[str, Any]:
-    """Return a copy of a Node with only the needed fields. Its image list and history make up most of its size."""
+    """Return a copy of a Node with only the needed fields, dropping the large image list and history."""
     metadata, status = node["metadata"], node["status"]
     info = status.get("nodeInfo", {})
     annotations = metadata.get("annotations") or {}
@@ -78,7 +78,7 @@ def _node(node: Any) -> dict[str, Any]:
             if each
         ],
         "in_flannel": node["metadata"].get("annotations", {}).get(_FLANNEL) == "true",
-        # For the other conditions, such as DiskPressure, False means healthy.
+        # Conditions other than Ready, such as DiskPressure, indicate a problem if they are True.
         "pressure": [
             {"type": str(each["type"]), "why": str(each.get("message", ""))[:_MAX_TEXT]}
             for each in conditions

@@ -22,8 +22,9 @@ from . import addon_objects, config_maps, entries, loaded, ownership
 from .ask import BARE, AskError, ask, ask_pages, read
 from .kubernetes import Places
 
-# WRITTEN: the setting is in a file that no known component reads. STALE: the component has not loaded the setting.
-# FOREIGN: apply would delete the target, but Kubespray no longer owns it.
+# The states of a setting on a host. WRITTEN: it is in a file, but no known component reads that file. STALE: it is in a
+# file that the component has not reloaded. UNSEEN: it could not be checked. FOREIGN: the plan would delete the file or
+# object, but Kubespray no longer owns it.
 ACTIVE, WRITTEN, STALE, DIFFERS, MISSING, UNSEEN, FOREIGN = STATES = (
     "active", "written", "stale", "differs", "missing", "unseen", "foreign",
 )  # fmt: skip
@@ -64,7 +65,7 @@ class Host:
             "get", addon_objects.KINDS, "-n", "kube-system", "--show-managed-fields", "-o", "json"
         )
         try:
-            # After an error, kubectl prints an empty list.
+            # Treat an empty result as unreadable, because kubectl also prints an empty list after an error.
             return [
                 *addon_objects.rows(ask([*argv, "--request-timeout=8s"], _TIMEOUT_SECONDS))
             ] or None
@@ -96,10 +97,10 @@ class Host:
 
 
 class Observer:
-    """Determine the state of a setting on this host.
+    """Determine whether a setting has taken effect on this host.
 
-    Each kind of check has a method `_<kind>`. It returns the entries found (None if the target is missing), and the
-    state to report if they match.
+    A check names a kind and a target, such as a file and its path. The method `_<kind>` reads the target, and returns
+    its (name, value) entries (None if the target is missing) and the state to report if they match the expected ones.
     """
 
     def __init__(self, host: Host) -> None:

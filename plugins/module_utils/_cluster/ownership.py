@@ -19,7 +19,8 @@ _MANAGERS = (
     "kubectl", "kubectl-client-side-apply", "kubectl-last-applied", "kubectl-rollout", "before-first-apply",
     "kube-apiserver", "kube-controller-manager", "cluster-proportional-autoscaler",
 )  # fmt: skip
-# Label and annotation prefixes of deployment tools. A tool that adopts an object unchanged may manage no field.
+# The label and annotation prefixes of deployment tools such as Helm. They are checked because a tool that adopts an
+# object without changing it may not appear in managedFields.
 _TOOL = re.compile(
     r"(helm\.sh|argoproj\.io|fluxcd\.io|k14s\.io|cattle\.io|applyset\.kubernetes\.io)/"
 )
@@ -43,9 +44,10 @@ def has_other_owner(found: Mapping[str, Any]) -> bool:
 
 
 def lacks_names(found: Iterable[Entry], own: Collection[str]) -> bool:
-    """Return whether the object lacks an entry that Kubespray sets.
+    """Return whether an object lacks one of the fields that Kubespray sets. `own` has the digests of their names.
 
-    kubectl apply of another manifest keeps the field manager, but drops Kubespray's labels.
+    This detects a user's own manifest applied over Kubespray's: kubectl apply keeps the same field manager, but drops
+    Kubespray's labels.
     """
     return not digests((name, ANY) for name, _value in found).issuperset(own)
 

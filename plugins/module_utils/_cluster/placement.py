@@ -17,13 +17,17 @@ from typing import Any, Iterator, Mapping, Sequence
 from . import policies
 from .daemonsets import is_expected_on
 
-# Limits the size of the result. With fewer spare nodes listed than exist, a wave can only become smaller.
+# The most candidate nodes to list for a pod, to limit the size of the result. This is safe: with fewer candidates, the
+# planner only drains fewer nodes at a time.
 _MAX_SPARE = 10
 _REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 
 
 def constraints(spec: Any) -> dict[str, Any]:
-    """Extract the scheduling constraints of a pod spec. "is_unknown" is true if one is not evaluated here."""
+    """Extract the scheduling constraints of a pod spec.
+
+    "is_unknown" is true if the pod has a kind of constraint that this module cannot evaluate.
+    """
     affinity = spec.get("affinity") or {}
     ports = (port for each in spec.get("containers") or () for port in each.get("ports") or ())
     spread = spec.get("topologySpreadConstraints") or ()
@@ -39,13 +43,17 @@ def constraints(spec: Any) -> dict[str, Any]:
 
 
 class Placement:
-    """The pods and volumes as drain.py keeps them, and the nodes as nodes.py keeps them."""
+    """Find other nodes that could run a pod.
+
+    The arguments are the results of drain.keep_pod(), drain.keep_volume() and nodes.keep().
+    """
 
     def __init__(self, pods: Sequence[Any], volumes: Sequence[Any], nodes: Sequence[Any]) -> None:
         self._pods = pods
         self._volumes = {each["claim"]: each for each in volumes}
         self._labels = {each["metadata"]["name"]: each["metadata"]["labels"] for each in nodes}
-        # Last nodes first, because waves begin with the first ones.
+        # The nodes that accept pods, in reverse order: nodes are drained from the start of the list, so those at its
+        # end are the most likely to be available.
         self._open = [each for each in reversed(nodes) if _accepts_pods(each)]
         self._occupied: dict[str, Counter[str | None]] = {}
 
@@ -72,7 +80,8 @@ class Placement:
         apart = [
             (term["topologyKey"], self._others(pod, term)) for term in pod["constraints"]["apart"]
         ]
-        # With several topology keys, the one with the fewest domains is the limit.
+        # If the anti-affinity terms use several topology keys, take the one with the fewest domains (zone rather than
+        # hostname), because it allows the fewest replicas.
         widest = min((key for key, _others in apart), key=self._domains, default="")
         for node in self._open:
             name, labels = node["metadata"]["name"], node["metadata"]["labels"]
@@ -106,7 +115,10 @@ class Placement:
 
 
 def _accepts_pods(node: Any) -> bool:
-    """Kubernetes marks a node that is cordoned, not Ready or under pressure with one of its own taints."""
+    """Return whether a node accepts new pods.
+
+    Kubernetes adds a node.kubernetes.io/ taint to a node that is cordoned, not Ready or under pressure.
+    """
     return not node["spec"].get("unschedulable") and not any(
         each["key"].startswith("node.kubernetes.io/") for each in node["spec"].get("taints") or ()
     )

@@ -17,14 +17,18 @@ from .._host.files import names
 from .ask import AskError, ask, output
 from .etcd_process import RecoveryError
 
-# These keep their IPAM records in etcd. The others keep them on the node, where a restore does not change them.
+# The network plugins that keep their IP address allocations in etcd. Other plugins keep them on the node, where a
+# restore does not change them.
 _PLUGINS = ("calico", "kube-ovn")
 
 
 def renew(
     bin_dir: str, taken: str, timeout: float, networks: Path = Path("/etc/cni/net.d")
 ) -> bool:
-    """Stop the sandboxes that are newer than the snapshot, or all if its time is unknown. The kubelet replaces them."""
+    """Stop the pod sandboxes that are newer than the snapshot, so that the kubelet recreates them with new IPs.
+
+    `taken` is the snapshot's time. If it is empty, the sandboxes are stopped regardless of their age.
+    """
     if not any(plugin in name for name in names(networks) for plugin in _PLUGINS):
         return False
     crictl = f"{bin_dir}/crictl"

@@ -32,22 +32,25 @@ _FULL = re.compile(
     r"0/(\d+) nodes are available: \1 node\(s\) didn't "
     r"(?:match pod anti-affinity rules|have free ports for the requested pod ports)\b"
 )
-# The container is running, so its current log shows why it is not ready.
+# The state of a pod whose container runs but is not ready. Its current log, not the previous one, shows the cause.
 NOT_READY = "Running, not ready"
-# Crash loop thresholds: the restart count, the longest previous run, and the age of the current run. The age is short,
-# because controllers exit during API downtime and are healthy afterwards.
+# A container is crash-looping if it has restarted _LOOP_RESTARTS times, its previous run was shorter than
+# _LOOP_LIVED_SECONDS, and its current run is younger than _LOOP_YOUNG_SECONDS. That last limit is short, because
+# controllers exit during API downtime and are healthy afterwards.
 _LOOP_RESTARTS = 3
 _LOOP_LIVED_SECONDS = 600
 _LOOP_YOUNG_SECONDS = 30
-# After a reboot, containers fail until the API is reachable, and their restart count includes all earlier reboots.
+# A container exit this soon after its sandbox started does not count as a crash loop. After a reboot, containers fail
+# until the API is reachable, and their restart count includes all earlier reboots.
 _BOOT_SECONDS = 60
-# A healthy pod passes through these states. kubeadm's startup probes alone take 10 to 20 seconds.
+# The states that a healthy pod passes through while it starts. They are tolerated for _STARTING_SECONDS, because
+# kubeadm's startup probes alone take 10 to 20 seconds.
 _STARTING_STATES = ("Pending", "ContainerCreating", "PodInitializing", NOT_READY)
 _STARTING_SECONDS = 60
 
 
 def keep(pod: Any) -> dict[str, Any]:
-    """Return a copy of a pod with only the needed fields. Volumes and environment may hold secrets."""
+    """Return a copy of a pod with only the needed fields, dropping volumes and env, which may hold secrets."""
     metadata, spec, status = pod["metadata"], pod.get("spec") or {}, pod["status"]
     wanted = ("name", "labels", "ownerReferences", "deletionTimestamp")
     return {
@@ -138,7 +141,7 @@ def _has_just_started(status: Any, now: float) -> bool:
         newest = max([_sandbox_started(status), *map(_seconds, filter(None, times))])
     except ValueError:
         return False
-    # The node's clock may be ahead of this host's.
+    # Use abs(), because the node's clock may be ahead of this host's.
     return newest > 0 and abs(now - newest) < _STARTING_SECONDS
 
 
@@ -267,7 +270,7 @@ def _is_crash_looping(container: Any, status: Any, now: float) -> bool:
         lived = _seconds(ended.get("finishedAt")) - _seconds(ended.get("startedAt"))
         lives = now - _seconds(running.get("startedAt"))
     except ValueError:
-        # A container that was lost in a reboot (ContainerStatusUnknown) has no timestamps.
+        # A container that was lost in a reboot (ContainerStatusUnknown) has no timestamps, and is not crash-looping.
         return False
     return lived < _LOOP_LIVED_SECONDS and lives < _LOOP_YOUNG_SECONDS
 

@@ -27,7 +27,8 @@ from .ask import do
 
 _AT_ONCE = 4
 _PULL_SECONDS, _REQUEST_SECONDS = 900.0, 10.0
-# On a slower link, images that are pulled in the background might arrive after Kubespray's timeouts.
+# Images are pulled in the background only if the files were downloaded within this time. On a slower link, the images
+# might arrive after Kubespray's timeouts.
 _FAST_SECONDS = 60.0
 _WHEN_READY = """
 for attempt in $(seq 300); do {crictl} info && break; sleep 3; done
@@ -72,7 +73,7 @@ def _file(file: Mapping[str, Any], url: str, open_url: Opener) -> None:
     try:
         for directory in reversed(path.parents):
             directory.mkdir(mode=0o755, exist_ok=True)
-            # Another user may have created a directory under /tmp.
+            # Refuse a directory that another user owns: under /tmp, anyone could have created it first.
             if directory.lstat().st_uid not in (0, os.geteuid()):
                 raise FetchError(f"{directory} belongs to another user")
         with tempfile.TemporaryDirectory(dir=str(path.parent)) as staging:

@@ -158,7 +158,8 @@ def _is_settled(found: dict[str, Any]) -> bool:
 
 
 def _reaches_api_server(found: dict[str, Any]) -> bool:
-    # Worth retrying: Kubespray's node-local load balancer rechecks the API servers only every 15 s.
+    # Return False, so that the probe is retried, if the kubelet's API request got no response. Kubespray's node-local
+    # load balancer rechecks the API servers only every 15 s, so the failure may be temporary.
     return found["login"] is None or found["login"]["status"] is not None
 
 

@@ -28,10 +28,11 @@ from .waiting import wait_until_ok
 _ASK_SECONDS = 10.0
 # Revision bump that forces clients that saw a later revision to list again. The value is from etcd's recovery guide.
 _BUMP = 1_000_000_000
-# A fixed bump would repeat revisions if a snapshot is restored twice, and watches would miss changes. So the new
-# revision comes from the clock, which outruns any cluster. _BUMP applies only if the data is ahead of the clock.
+# The restored cluster's revision is the Unix time multiplied by this rate, which is faster than any cluster writes.
+# With a fixed bump, restoring a snapshot twice would repeat revisions, and watches would miss changes. _BUMP is used
+# only if the data's revision is already higher.
 _REVISIONS_PER_SECOND = 10_000
-# etcd preallocates two WAL segments.
+# The disk space that etcd preallocates for its write-ahead log: two segments of 64 MiB.
 WAL_BYTES = 128 * 2**20
 _NEEDED = (
     "ETCD_NAME", "ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_INITIAL_CLUSTER", "ETCDCTL_CACERT", "ETCDCTL_CERT",
@@ -45,7 +46,7 @@ def free_bytes(directory: Path) -> int:
 
 
 def check_space(directory: Path, size: int) -> None:
-    """Raise RecoveryError unless size bytes and a WAL fit into directory."""
+    """Raise RecoveryError unless `directory` has space for `size` bytes plus etcd's write-ahead log."""
     free, required = free_bytes(directory), size + WAL_BYTES
     if free < required:
         raise RecoveryError(
@@ -83,7 +84,11 @@ class Member:
         }
 
     def check(self, fingerprints: Mapping[str, object] | None, size: int | None) -> str:
-        """Reject another cluster's snapshot, or a disk with less than `size` bytes free. Return the peer URL."""
+        """Check that a restore can proceed, and return this member's peer URL.
+
+        Raises RecoveryError if the snapshot's CA `fingerprints` belong to another cluster, or if the disk has no space
+        for `size` bytes.
+        """
         try:
             if fingerprints is not None:
                 archive.check_cluster(fingerprints, self._cas)
@@ -116,8 +121,9 @@ class Member:
             raise RecoveryError(f"{database} cannot be read ({exc}). {fix}") from exc
 
     def empty(self) -> bool:
-        """Stop the member and move its data aside, so that it cannot resume the old cluster. Return whether it had
-        data.
+        """Stop the member and move its data aside, so that it cannot resume the old cluster.
+
+        Return whether it had data.
         """
         self.stop()
         self._check_alone()
@@ -182,10 +188,10 @@ class Member:
             raise RecoveryError(f"'etcdctl {' '.join(words)}' failed: {exc}") from exc
 
     def prune(self, readmit: bool) -> None:
-        """Remove the members that are not among the peers and do not respond.
+        """Remove from the cluster the members that do not respond, except this one and those in `peers`.
 
-        If `readmit` is true, add the one missing member of the initial cluster again, so that it joins when it first
-        starts.
+        If `readmit` is true, also re-add the one other member that ETCD_INITIAL_CLUSTER lists, so that it can join when
+        it first starts.
         """
         kept = {self._url, *self._peers}
         self._until(lambda: self._remove_dead(kept))
@@ -198,8 +204,9 @@ class Member:
         for name, url in missing if readmit else ():
             self._until(partial(self._locally, "member", "add", name, f"--peer-urls={url}"))
 
-        # A new etcd 3.6 member that gets the leader's snapshot rejects its own start with "too many requests" until
-        # it applies one more entry. Without an API server nothing writes one, except a lease that expires.
+        # Make etcd write an entry every 10 s for 15 minutes, by granting leases that expire one after another. A new
+        # etcd 3.6 member that receives the leader's snapshot fails to start with "too many requests" until it applies
+        # one more entry, and no API server is running yet to write one.
         for seconds in range(10, 900, 10):
             self._locally("lease", "grant", str(seconds))
 
@@ -228,9 +235,10 @@ class Member:
         if own and not own["learner"]:
             return False
         add = ["member", "add", self._name, "--learner", f"--peer-urls={self._url}"]
-        # etcd rejects a membership change until all members have been connected for five seconds.
+        # Retry, because etcd rejects a membership change until all members have been connected for five seconds.
         self._until(lambda: self._own() or self._tell(*add))
-        # etcd compares only the peer URLs, not the names, and requires exactly those of the current members.
+        # Build the --initial-cluster list. etcd requires exactly the peer URLs of the current members but ignores their
+        # names, so the other members are named by their IDs.
         peers = [
             f"{self._name if self._url in each['urls'] else each['id']}={each['urls'][0]}"
             for each in self._members()
@@ -247,7 +255,10 @@ class Member:
             self._tell("member", "promote", own["id"])
 
     def _check_alone(self) -> None:
-        """Fail if an old member still runs: two etcd clusters would each receive part of the API servers' writes."""
+        """Fail if another member of the old etcd cluster still runs.
+
+        The old and the restored cluster would each receive part of the API servers' writes.
+        """
         if not self._others():
             return
         try:
@@ -280,7 +291,7 @@ class Member:
         return True
 
     def _others(self) -> list[str]:
-        """Return the client URLs of the other members. Kubespray has no variable for the client or peer port."""
+        """Return the client URLs of the other members. The port is always 2379: Kubespray has no variable for it."""
         listed = (each.partition("=")[2] for each in self._env["ETCD_INITIAL_CLUSTER"].split(","))
         urls = dict.fromkeys([*listed, *self._peers])
         return [f"{url.rpartition(':')[0]}:2379" for url in urls if url != self._url]

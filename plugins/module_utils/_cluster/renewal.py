@@ -23,7 +23,7 @@ from .certificates import CLIENT, KUBEADM, KUBELET, dates, maker, of_kubernetes
 from .waiting import api_server_error, wait_until_ok
 
 _DAY_SECONDS = 86400
-# The client credentials in a kubeconfig: the only difference between two copies after one is renewed.
+# Matches the client certificate and key in a kubeconfig, which are the only parts that a renewal changes.
 _LOGIN = re.compile(r"client-(certificate|key)-data: (\S+)")
 
 
@@ -60,13 +60,13 @@ def renew(places: Places, days: float, timeout: float) -> list[str]:
     if KUBELET in makers:
         _kubelet(places, timeout)
     manifests = Path(places.kube_config_dir, "manifests")
-    # Do not wait if kubeadm's etcd had expired certificates: without quorum, no API server responds until the other
-    # members are renewed too.
+    # If kubeadm runs etcd and the certificates had already expired, do not wait for the API server. etcd has no quorum
+    # until the other hosts are renewed too, so the API server cannot respond yet.
     has_ended = any(end < time.time() for path, end in before.items() if maker(path) == KUBEADM)
     if has_ended and (manifests / "etcd.yaml").exists():
         return [*before]
-    # Wait even if nothing changed: an earlier run may have timed out here, and the next host's API server restarts
-    # after this.
+    # Wait for this API server even if nothing changed: an earlier run may have timed out while it was restarting, and
+    # the playbook restarts the next host's API server as soon as this returns.
     if manifest := text(manifests / "kube-apiserver.yaml"):
         wait_until_ok(
             lambda: api_server_error(places.bin_dir, places.kube_config_dir, manifest),
@@ -110,8 +110,8 @@ def _control_plane(places: Places, before: Mapping[str, int], timeout: float) ->
     admin, login = Path(places.kube_config_dir, "admin.conf"), Path(places.login)
     # Update root's kubeconfig only if it is a copy of admin.conf. One with other clusters belongs to the user.
     is_copy = _LOGIN.sub("", text(login) or "none") == _LOGIN.sub("", text(admin) or "")
-    # Check first that restarts can work. Otherwise the pods would keep the old certificates, and no later run could
-    # detect that.
+    # Before renewing, check that the kubelet runs, since it must restart the pods. Otherwise they would keep using the
+    # old certificates, and a later run would see only the new files and do nothing.
     try:
         _do(["systemctl", "is-active", "kubelet"])
     except RenewalError as exc:
@@ -129,7 +129,8 @@ def _control_plane(places: Places, before: Mapping[str, int], timeout: float) ->
     if new != old:
         if is_copy:
             login.write_bytes(admin.read_bytes())
-        # List the pods only now: a pod that started during the renewal has the old certificates too.
+        # List the pods to restart after the renewal, not before: a pod that started during it has the old certificates
+        # too.
         pods = restarts.pods(places.bin_dir, RenewalError)
         wait_until_ok(
             lambda: restarts.not_stopped(places.bin_dir, pods, "the old certificates"),

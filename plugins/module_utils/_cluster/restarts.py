@@ -41,9 +41,10 @@ def pods(bin_dir: str, error: type[Exception]) -> list[str]:
 
 
 def not_stopped(bin_dir: str, old: Sequence[str], has: str) -> str | None:
-    """Remove the remaining sandboxes in `old`, so that the kubelet recreates them. Return an error message or None.
+    """Remove the pod sandboxes in `old` that still exist, so that the kubelet recreates them.
 
-    `has` names what the old pods still use, for the message.
+    Return an error message or None. `has` is a phrase for that message that names what the old pods still use, such as
+    "the old certificates".
     """
     stop = [f"{bin_dir}/crictl", "rmp", "-f"]
     try:

@@ -68,7 +68,10 @@ def _status(places: etcd.Places) -> dict[str, Any] | None:
 
 
 def _is_damaged(places: etcd.Places) -> bool:
-    """Return whether etcd logged data corruption in its latest start. An earlier start may have had other data."""
+    """Return whether etcd has logged data corruption since its latest start.
+
+    Older log lines are ignored, because the data may have been replaced since.
+    """
     if not Path(places.env).exists():
         return bool(_DAMAGED.search(exit_message("etcd") or ""))
     try:

@@ -36,8 +36,8 @@ _SECRET = re.compile(
 )
 # Secrets inside a value: credentials in a URL, or a secret flag in a list of flags.
 _LOGIN = re.compile(r"://[^/\s]*@|(?:passw\w*|secret|token)=", re.IGNORECASE)
-# Suffix of the checksum of the node-local load balancer's configuration. Ignored, because it changes with the set of
-# control plane hosts.
+# The suffix of the annotation with the checksum of the node-local load balancer's configuration. It is not treated as
+# drift, because it changes whenever a control plane host is added or removed.
 _CHECKSUM = "-cfg-checksum"
 # Settings that identify an etcd member. Ignored, because other checks compare them and a recovery changes them.
 _MEMBER = re.compile(r"ETCDCTL_|ETCD_(INITIAL_|NAME$|DATA_DIR$|\w+_(CLIENT|PEER)_URLS$)")
@@ -69,7 +69,7 @@ def is_collected(name: str) -> bool:
 
 
 def static_pods(kube_config_dir: str) -> list[str]:
-    """Return the paths of the static pod manifests of kubeadm and Kubespray. Other manifests may hold anything."""
+    """Return the paths of the static pod manifests that kubeadm and Kubespray write, ignoring any others."""
     return [f"{kube_config_dir}/manifests/{name}" for name in _PODS]
 
 
@@ -82,7 +82,7 @@ def settings(content: str) -> dict[str, str]:
 
 
 def grouped(entries: Iterable[tuple[str, str]]) -> dict[str, str]:
-    """One value for each name, with secrets hidden."""
+    """Merge the (name, value) pairs into one value for each name, and hide the secret ones."""
     found: dict[str, list[str]] = {}
     for name, value in entries:
         found.setdefault(name, []).append(value)

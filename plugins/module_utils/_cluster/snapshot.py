@@ -115,9 +115,10 @@ def _copy(source: Path, snapshot: Path) -> None:
 
 
 def _test_restore_offline(snapshot: Path, data: Path, bin_dir: Path, timeout: float) -> int:
-    """Test-restore the snapshot and count its keys with etcdutl, since a kubeadm host has no etcd binary.
+    """Test-restore the snapshot, and return its number of keys according to etcdutl.
 
-    Older versions of etcdutl count revisions as keys.
+    This is for hosts on which kubeadm runs etcd, which have no etcd binary. Older versions of etcdutl count revisions
+    instead of keys.
     """
     etcdutl = [str(bin_dir / "etcdutl"), "snapshot"]
     try:
@@ -180,7 +181,8 @@ def _test_restore(snapshot: Path, data: Path, bin_dir: Path, timeout: float) -> 
             try:
                 return _count([str(bin_dir / "etcdctl"), f"--endpoints=unix://{client}"])
             except SnapshotError:
-                # etcd listens before it has read its database, which may take longer than etcdctl waits.
+                # Retry until the deadline: etcd listens before it has read its database, which may take longer than
+                # etcdctl waits.
                 if process.poll() is not None or time.monotonic() > until:
                     raise
                 time.sleep(0.1)

@@ -7,7 +7,7 @@
 
 """Find the Kubernetes version and encryption key that an etcd database requires.
 
-The file is searched directly, because etcd may be down.
+The database file is searched as raw bytes, because etcd may be down.
 """
 
 from __future__ import annotations
@@ -17,7 +17,8 @@ import re
 from pathlib import Path
 from typing import Any, Match
 
-# etcd stores the key, three revision fields and the value together, as one protobuf message.
+# Matches an encrypted value in the database file. etcd stores a key, three revision fields and the value next to each
+# other, as one protobuf message.
 _ENCRYPTED = re.compile(
     rb"/registry/[!-~]{1,600}([^!-~].{0,39}?)k8s:enc:(\w{1,20}):v\d:([^:]{1,200}):(.{0,44})",
     re.DOTALL,
@@ -27,12 +28,16 @@ _VERSION = re.compile(
     rb"/registry/configmaps/kube-system/kubeadm-config[^!-~].{0,65536}?kubernetesVersion: v(\d+)\.(\d+)\.(\d+)",
     re.DOTALL,
 )
-# Bytes to sample by provider: the nonce, secretbox's tag, and enough ciphertext to recognize the object's format.
+# How many bytes of an encrypted value to sample for each provider, so that a key can be tested on it: the nonce,
+# secretbox's tag, and enough ciphertext to recognize the decrypted object's format.
 _START_BYTES = {"secretbox": 44, "aescbc": 32, "aesgcm": 16}
 
 
 def collect(database: Path) -> dict[str, Any]:
-    """Return the newest Kubernetes version and encrypted value (the file also has old revisions). Raises OSError."""
+    """Return the newest Kubernetes version in the database, and a sample of its newest encrypted value.
+
+    Only the newest count, because the file also contains old revisions. Raises OSError.
+    """
     with database.open("rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as content:
         versions = {tuple(map(int, each)) for each in _VERSION.findall(content)}
         samples = map(

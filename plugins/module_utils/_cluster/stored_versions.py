@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Read the Kubernetes version of the objects that kubeadm upgrades. A restore of etcd reverts them."""
+"""Read the Kubernetes version from the API objects that kubeadm upgrades.
+
+An etcd restore reverts these objects, so their version can be older than that of the hosts.
+"""
 
 from __future__ import annotations
 

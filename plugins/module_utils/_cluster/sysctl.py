@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Compare a sysctl file with the running kernel. A failed sysctl task still writes its line to the file."""
+"""Compare a sysctl file with the running kernel.
+
+They can differ because Ansible's sysctl task writes its line to the file even if the kernel rejects the value.
+"""
 
 from __future__ import annotations
 

@@ -25,7 +25,7 @@ def trusting(bundle: str | None, file: str | None = None) -> ssl.SSLContext:
         cafile=None if bundle else file,
         cadata=base64.b64decode(bundle).decode("ascii", "replace") if bundle else None,
     )
-    # Newer Python versions verify certificates more strictly than Go does.
+    # Turn off the strict mode of newer Python versions, which rejects certificates that Go programs accept.
     context.verify_flags &= ~getattr(ssl, "VERIFY_X509_STRICT", 0)
     context.verify_flags |= _PARTIAL_CHAIN
     return context

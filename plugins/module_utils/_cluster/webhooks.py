@@ -88,7 +88,7 @@ def _ask(config: Any, service: Callable[[str, str], Any], timeout: float) -> tup
         place = urlsplit(str(config["url"]))
         name = place.hostname or ""
         error = connect(name, place.port or _HTTPS, name, config.get("caBundle"), timeout)
-        # The path may hold a secret.
+        # Report only the URL's host and port, because its credentials or path may hold a secret.
         return f"https://{place.netloc.rpartition('@')[2]}", error
     wanted = config["service"]
     namespace, name = str(wanted["namespace"]), str(wanted["name"])
@@ -98,7 +98,7 @@ def _ask(config: Any, service: Callable[[str, str], Any], timeout: float) -> tup
         return target, "the Service does not exist"
     address = found["spec"].get("clusterIP")
     if not address or address == "None":
-        # A Service without a cluster IP resolves to other addresses, which are not checked.
+        # Skip a headless or ExternalName Service, which has no cluster IP to connect to.
         return target, None
     port = int(wanted.get("port") or _HTTPS)
     return target, connect(

@@ -5,10 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The cluster's rules in firewalld.
+"""Manage the cluster's rules in firewalld.
 
-They are policies, which apply whatever zone an interface is in and can be written before firewalld starts.
-firewalld 2 applies a forwarding policy only if one side is bound to a zone, so the pod subnets get a zone.
+The rules are firewalld policies, because those apply in every zone and can be written before firewalld starts.
+firewalld 2 applies a forwarding policy only if its source or destination is bound to a zone, so the pod subnets get
+their own zone.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from typing import Sequence
 
 from .model import FirewallError, Ports, Rules, Run, Ssh, checked, routes_to_pods
 
-# Each policy's egress zone.
+# The firewalld policies that this module writes, each with its egress zone.
 _POLICIES = {"k8n-ssh": "HOST", "k8n-input": "HOST", "k8n-forward": "ANY"}
 _ZONE = "k8n-pods"
 _SOURCE = re.compile(r'<source address="[^"]*"/>')
@@ -66,7 +67,7 @@ class Firewalld:
         for name in _POLICIES:
             path = self._directory / f"{name}.xml"
             if path.exists():
-                # firewall-cmd rewrites a file with one element per line.
+                # Join the lines, because firewall-cmd may have reformatted the file with one XML element per line.
                 text = "".join(map(str.strip, path.read_text(encoding="utf-8").splitlines()))
                 lines += [
                     f"{name} <rule{each.partition('</rule>')[0]}</rule>"
@@ -88,13 +89,15 @@ class Firewalld:
         ]
         lines += [_rule(name, pods) for name in ("k8n-input", "k8n-forward") for pods in rules.pods]
         lines += [_rule("k8n-forward", source, pods) for source, pods in routes_to_pods(rules)]
-        # Skip subnets that are already in another zone: a source can be in only one, and any zone will do.
+        # Do not add a pod subnet to our zone if it is already in another one. A source can be in only one zone, and the
+        # forwarding policy works with any.
         others = set(self._zone.parent.glob("*.xml")) - {self._zone}
         bound = {each for path in others for each in _sources(path)}
         sources = (f'<source address="{pods}"/>' for pods in rules.pods)
         lines += [f"{_ZONE} {each}" for each in sources if each not in bound]
         if not active or set(lines) != set(current):
-            # Allow SSH from this client only: a reload discards runtime-only rules, which may be what admits it.
+            # Keep SSH open. If firewalld is active, the reload discards runtime-only rules, which may be what admits
+            # this session, so add a permanent rule for this client's address only. Otherwise allow any address.
             client = ssh.connection.partition(" ")[0].partition("%")[0] if active else ""
             for match in (_port(Ports("tcp", port, port)) for port in ssh.ports):
                 if _rule("k8n-ssh", match=match) not in lines:
@@ -106,7 +109,8 @@ class Firewalld:
         for name, egress in _POLICIES.items():
             _write(self._directory / f"{name}.xml", _FILE, desired, egress)
         _write(self._zone, _ZONE_FILE, desired)
-        # With an invalid file anywhere, firewalld falls back to its defaults, which admit only port 22.
+        # Validate before loading: if any configuration file is invalid, firewalld falls back to its defaults, which
+        # admit only port 22.
         checked(self._run, "firewall-offline-cmd", "--check-config")
         if active:
             checked(self._run, "firewall-cmd", "--reload")
@@ -114,7 +118,8 @@ class Firewalld:
 
     def start(self) -> None:
         checked(self._run, "systemctl", "start", "firewalld.service")
-        # The unit can be active before the rules are loaded, and a login would then prove nothing.
+        # Wait until firewalld has loaded its rules, which can be after the unit is active. Before that, a successful
+        # SSH login would not prove that the rules admit it.
         for _attempt in range(_START_ATTEMPTS):
             if self._run(["firewall-cmd", "--state"])[0] == 0:
                 return

@@ -36,8 +36,8 @@ class Ports(NamedTuple):
 class Rules(NamedTuple):
     """The traffic to allow.
 
-    `public_ports` are open to everyone. `ports`, IP-in-IP and `pods` are open to `sources`, in which "" means any
-    address.
+    `public_ports` are open to everyone. The addresses in `sources` ("" means any) may reach `ports`, the pod subnets in
+    `pods`, and IP-in-IP if `ipip` is true.
     """
 
     ports: Sequence[Ports]
@@ -48,7 +48,7 @@ class Rules(NamedTuple):
 
 
 class Ssh(NamedTuple):
-    """The ports that must stay open, and SSH_CONNECTION of this session, which is empty if unknown."""
+    """The SSH ports that must stay open, and this session's $SSH_CONNECTION (empty if unknown)."""
 
     ports: Sequence[int]
     connection: str
@@ -67,7 +67,7 @@ class Backend(Protocol):
         """Return whether the firewall is currently filtering traffic."""
 
     def current(self) -> list[str]:
-        """The rules that an earlier run added."""
+        """Return the rules that this module added in earlier runs."""
 
     def desired(self, rules: Rules, ssh: Ssh, current: list[str], active: bool) -> list[str]:
         """Return the rules that current() should return after write()."""

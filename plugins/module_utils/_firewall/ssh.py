@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The SSH ports as the host sees them. Behind NAT or a bastion, they differ from the inventory's."""
+"""Find the ports on which the host accepts SSH. Behind NAT or a bastion, they differ from ansible_port."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def find(run: Run, more: Iterable[int], root: Path) -> Ssh:
 
 
 def connection(root: Path) -> str:
-    """SSH_CONNECTION of the nearest ancestor process that has it: sudo removes it from the environment."""
+    """Return $SSH_CONNECTION from the nearest ancestor process that has it, since sudo removes it from ours."""
     process = root / "proc/self"
     while True:
         with contextlib.suppress(OSError):

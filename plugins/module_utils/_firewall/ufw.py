@@ -7,7 +7,8 @@
 
 """Manage the cluster's rules in ufw.
 
-ufw rewrites a rule when it lists it, so each rule's comment stores the original text.
+ufw lists a rule in a different form than it was added in, so each rule's comment stores the original text for
+comparison.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ from typing import Iterator, Sequence
 from .model import Ports, Rules, Run, Ssh, checked, routes_to_pods
 
 _OURS = re.compile(r" comment 'k8n: ((?:route )?allow [\w.:/, ]+)'$", re.MULTILINE)
-# A rule takes 15 ports, and a range counts as two.
+# The number of ports or ranges in one rule. ufw allows 15 ports and counts a range as two, so 7 always fit.
 _PER_RULE = 7
 
 
@@ -41,7 +42,8 @@ class Ufw:
         return _OURS.findall(checked(self._run, "ufw", "show", "added")) if self.installed() else []
 
     def desired(self, rules: Rules, ssh: Ssh, current: list[str], active: bool) -> list[str]:
-        # An active firewall already admits SSH, perhaps deliberately from a few addresses only.
+        # Add SSH rules only if ufw is off. An active ufw already admits SSH, perhaps deliberately from a few addresses
+        # only.
         lines = [] if active else list(_allow([Ports("tcp", port, port) for port in ssh.ports], ""))
         lines += [line for line in current if _admits(line, ssh.ports)]
         lines += _allow(rules.public_ports, "")
@@ -59,7 +61,8 @@ class Ufw:
         for line in desired:
             if line not in current:
                 checked(self._run, "ufw", *line.split(), "comment", f"k8n: {line}")
-        # List the rules again, because a new rule replaces an equivalent old one.
+        # List the rules again before deleting the obsolete ones: ufw may already have replaced one with an equivalent
+        # new rule.
         for line in self.current() if set(current) - set(desired) else ():
             if line not in desired:
                 checked(self._run, "ufw", *line.replace("allow", "delete allow", 1).split())

@@ -18,9 +18,11 @@ from typing import Any, Mapping, Sequence
 from .files import text
 from .processes import commands
 
-# Longer than the kernel's 3 s ARP timeout, so that a missing host can be told from dropped packets.
+# The connection timeout. It exceeds the kernel's 3 s ARP timeout, so that an unused address ("no route to host") can be
+# distinguished from dropped packets.
 _CONNECT_SECONDS = 5.0
-# Timeout for responses that a correct setup may never send.
+# A short timeout for optional responses. A correctly configured server may never send one, so the probe often waits
+# this long.
 _BRIEF_SECONDS = 0.5
 _MAX_ADDRESSES = 3
 
@@ -59,7 +61,10 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def keepalived_manages(addresses: Sequence[str], root: Path = Path("/")) -> bool:
-    """Whether keepalived runs or is a static pod, and its configuration does not rule out these addresses."""
+    """Return whether keepalived on this host may bring up one of these addresses as a virtual IP.
+
+    That is assumed if keepalived runs or is a static pod, unless its configuration shows otherwise.
+    """
     if not (
         any(commands("keepalived", root / "proc"))
         or text(root / "etc/kubernetes/manifests/keepalived.yaml")

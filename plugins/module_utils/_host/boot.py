@@ -41,7 +41,10 @@ def pack(sources: Mapping[str, str]) -> bytes:
 
 
 def opening(program: bytes, echo: int = 0) -> bytes:
-    """Return the first message to send. The host then echoes `echo` bytes, for measuring latency."""
+    """Return the first message to send to the host: this module's source, and the size of `program`.
+
+    The host then echoes the next `echo` bytes that it receives, so that the sender can measure latency.
+    """
     boot = _unpack(program)[NAME].encode()
     return b"%d\n%s%d %d\n" % (len(boot), boot, echo, len(program))
 
@@ -81,7 +84,10 @@ class _Modules:
 
 
 def run(stream: BinaryIO) -> None:
-    """Receive opening() and rest() on the host, and call main(). Exits if the input takes more than a minute."""
+    """On the host, read the messages built by opening() and rest(), and call the requested module's main().
+
+    The process is killed if the input takes more than a minute to arrive.
+    """
     signal.alarm(60)
     echo, length = map(int, stream.readline().split())
     while echo > 0:

@@ -23,7 +23,8 @@ if TYPE_CHECKING:
 
 _FOUND = (200, 206)
 _DENIED = (401, 403)
-# Statuses after which a HEAD is repeated as a GET: the real clients use GET, and some servers accept nothing else.
+# The HTTP statuses after which a HEAD request is repeated as a GET. get_url, Helm and the package managers use GET, and
+# some servers accept nothing else.
 _HEAD_REFUSED = (400, 403, 404, 405, 501)
 _NO_SERVER = (None, 407, 502, 503, 504)
 
@@ -32,7 +33,8 @@ def file(
     entry: Mapping[str, Any], proxies: Mapping[str, str], seconds: float, verify: bool
 ) -> dict[str, Any]:
     answer = _head(web.client(proxies, seconds, verify, web.get_url(proxies)), entry["url"])
-    # get_url reads the .netrc of root.
+    # Kubespray's get_url task may find credentials in root's .netrc. If that file exists, or we are not root and cannot
+    # tell, a 401 is not a failure.
     netrc = os.geteuid() != 0 or os.path.exists(os.path.expanduser("~root/.netrc"))
     denied = _DENIED if entry.get("credentials") else (401,) if netrc else ()
     return {} if answer.status in (*_FOUND, *denied) else answer._asdict()
@@ -40,7 +42,7 @@ def file(
 
 def chart(entry: Mapping[str, Any], proxies: Mapping[str, str], seconds: float) -> dict[str, Any]:
     if entry["client"] == "helm":
-        # Kubespray gives Helm neither no_proxy nor SSL_CERT_FILE.
+        # Use only the two proxy URLs, because Kubespray passes neither no_proxy nor SSL_CERT_FILE to Helm.
         proxies = {key: proxies.get(key, "") for key in ("http_proxy", "https_proxy")}
     behavior = _long_timeout(proxies)._replace(go=True)
     ask = web.client(proxies, seconds, verify=True, behavior=behavior)
@@ -61,7 +63,10 @@ def packages(repository: Repository, seconds: float) -> dict[str, Any]:
 
 
 def _long_timeout(proxies: Mapping[str, str]) -> web.Behavior:
-    """Return get_url's behavior with the longest response timeout. apt and dnf wait 30 s, and Helm 120 s."""
+    """Return get_url's settings with a longer response timeout, for probes that imitate apt, dnf or Helm.
+
+    apt and dnf wait 30 s for a response, and Helm 120 s.
+    """
     return web.get_url(proxies)._replace(response_seconds=web.RUNTIME_SECONDS)
 
 

@@ -39,7 +39,7 @@ def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]
 def _synchronised(root: Path) -> bool | None:
     if (root / _TIMESYNCD).exists():
         return True
-    # A container does not control the kernel's clock.
+    # In a container, report the state as unknown: the kernel's clock belongs to the machine that runs the container.
     status = None if container(root) else _status()
     return None if status is None else not status & _STA_UNSYNC
 
@@ -56,6 +56,7 @@ def _status() -> int | None:
             return None
     except (OSError, AttributeError):
         return None
-    # modes (with its padding), offset, freq, maxerror, esterror; then status.
+    # In struct timex, `status` follows five fields of the size of a long: modes (padded), offset, freq, maxerror and
+    # esterror.
     start = 5 * ctypes.sizeof(ctypes.c_long)
     return int.from_bytes(buffer.raw[start : start + 4], sys.byteorder)

@@ -22,7 +22,8 @@ _DROP_INS = "etc/cloud/cloud.cfg.d"
 _INSTANCE = tuple(
     f"var/lib/cloud/instance/{kind}cloud-config.txt" for kind in ("vendor-", "vendor2-", "")
 )
-# The host's Python may have no YAML parser. Only these keys leave the host, because user data contains secrets.
+# Matches the cloud-init settings to report. It is a regular expression because the host may have no YAML parser. No
+# other key leaves the host, because user data contains secrets.
 _SETTING = re.compile(
     r"""^(manage_etc_hosts|preserve_hostname|hostname|fqdn) *: *["']?([\w.-]{1,253})""",
     re.MULTILINE,

@@ -56,10 +56,13 @@ _MOST_REASON = 200
 
 
 class Part(NamedTuple):
-    """A collector and its timeout. If `last` is true, it runs after the others, so that they do not skew it."""
+    """A collector function and its timeout.
+
+    If `last` is true, it runs after the other collectors have finished, so that they do not skew its measurements.
+    """
 
     collect: Callable[[Mapping[str, Any]], dict[str, Any]]
-    # Enough for a command and its retry.
+    # The default timeout allows for one slow command and its retry.
     seconds: float = 30.0
     last: bool = False
 
@@ -77,7 +80,7 @@ class Answer(TypedDict):
     failed: dict[str, str]
 
 
-# Keyed by the name of the matching evaluator in plugin_utils/_checks/host.
+# All collectors. Each has the same name as the module in plugin_utils/_checks/host that evaluates its result.
 PARTS: dict[str, Part] = {
     "api_endpoint": Part(api_endpoint.collect),
     "clock": Part(clock.collect),
@@ -166,7 +169,7 @@ def main(wants: Mapping[str, Any], _program: bytes) -> None:
     # Start a new process group, unless this process already leads one.
     with contextlib.suppress(OSError):
         os.setsid()
-    # A last resort, in case the main thread hangs too.
+    # Have SIGALRM kill this process if even the main thread, which enforces the collectors' timeouts, hangs.
     signal.alarm(int(longest(PARTS)) + 2)
     os.environ.clear()
     os.environ.update(PATH=_PATH, LC_ALL="C")

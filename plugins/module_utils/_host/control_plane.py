@@ -16,10 +16,10 @@ from typing import Any
 from .files import text
 
 API_SERVER = "manifests/kube-apiserver.yaml"
-# Exists only if Kubespray runs etcd as a systemd service.
+# etcd's environment file. It exists only if Kubespray runs etcd as a systemd service.
 ETCD_ENV = "/etc/etcd.env"
 _IMAGE = re.compile(r"^\s*(?:- )?image: \S*:v?([0-9]+\.[0-9]+\.[0-9]+)\b", re.MULTILINE)
-# kubeadm quotes a flag that ends with a colon.
+# Matches a flag in a static pod manifest, with optional quotes: kubeadm quotes a flag that ends with a colon.
 _OPTION = re.compile(r"""^\s*- (["']?)--([a-z-]+)=(\S+)\1\s*$""", re.MULTILINE)
 _ENDPOINT = re.compile(r"^containerRuntimeEndpoint *: *[\"']?(\S+?)[\"']?\s*$", re.MULTILINE)
 

@@ -17,9 +17,10 @@ from typing import Any, Callable, Iterator, Mapping, Sequence
 
 _SECONDS_EACH = 6.0
 _SECONDS_ALL = 9.0
-# A download resolves up to three names. The real clients' timeouts start afterwards.
+# One download resolves up to this many host names. The deadline is extended by that many slow DNS lookups, because the
+# timeouts of get_url and the container runtime start only after the lookup.
 _LOOKUPS = 3
-# The maximum extra time for slow lookups and slow responses combined.
+# The most by which slow DNS lookups and slow responses together can extend the _SECONDS_ALL deadline.
 _SECONDS_EXTRA = 18.0
 _MAX_ASKED = 64
 _MAX_ERROR = 200
@@ -64,7 +65,10 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
 def _requests(
     wants: Mapping[str, Any], machine: str, proxies: Mapping[str, str]
 ) -> Iterator[tuple[str, dict[str, str], Callable[[], dict[str, Any]]]]:
-    """Yield (result key, subject, probe function) for each request. A failure is reported under that key."""
+    """Yield (result key, description of the target, probe function) for each URL, registry or image to test.
+
+    If the probe fails, collect() lists the description and the error under that key.
+    """
     # Imported here because loading these takes longer than everything else in this module.
     from . import clients, pulls, registry, repositories
 
@@ -99,7 +103,9 @@ def _at_once(tasks: Sequence[Callable[[], dict[str, Any]]]) -> list[dict[str, An
     def run(number: int) -> None:
         try:
             answers[number] = tasks[number]()
-        except Exception as exc:  # raised below: our bug must not look like an unreachable server
+        except (
+            Exception
+        ) as exc:  # re-raised below, so that a bug is not reported as a network error
             errors.append(exc)
 
     threads = [
@@ -128,7 +134,7 @@ def _extended(deadline: float) -> float:
 def without_login(url: str) -> str:
     """Return the URL without its credentials."""
     scheme, separator, rest = url.rpartition("://")
-    # A password may contain an unescaped slash.
+    # Split at the last "@" of the whole URL, because a password may contain an unescaped slash.
     return f"{scheme}{separator}{rest.rpartition('@')[2]}"
 
 

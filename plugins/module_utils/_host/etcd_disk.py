@@ -25,7 +25,7 @@ _WARM_UP = 20
 _MAX_WRITES, _MAX_ROUNDS = 100, 20
 # The measurement takes about three seconds at most. The caller must time out a write that hangs.
 _WARM_UP_SECONDS, _ROUND_SECONDS, _ALL_SECONDS = 0.3, 0.4, 2.8
-# Fewer writes are too few to estimate the 99th percentile.
+# The minimum number of writes in a round. With fewer, the 99th percentile cannot be estimated.
 _LEAST_WRITES = 10
 _LEAST_FREE_BYTES = 64 << 20
 _ETCD = "/var/lib/etcd"
@@ -104,7 +104,7 @@ def _round(
 
 
 def summary(rounds: list[list[float]]) -> dict[str, Any]:
-    """The figures of the best round."""
+    """Return the median and 99th percentile of the fastest round, and the numbers of rounds and writes."""
     p99, p50 = min((_percentile(times, 99), _percentile(times, 50)) for times in rounds)
     return {
         "p50_ms": round(p50 * 1000, 2),

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Describe why a collector failed. The prefix lets the control node tell a crash from a timeout."""
+"""Describe why a collector (a function that reads data on a host) failed.
+
+Each message starts with CRASH or TIMEOUT, so that the control node can tell the two apart.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,7 @@ TIMEOUT = "Timeout on the host: "
 
 
 def describe(exc: BaseException) -> str:
-    """The reason for an exception that a collector raised."""
+    """Return the error message for an exception that a collector raised."""
     if isinstance(exc, CommandTimeoutError):
         return f"{TIMEOUT}{exc}"
     # Imported only here, since it is slow to load.

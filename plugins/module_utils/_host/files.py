@@ -13,7 +13,8 @@ import os
 from pathlib import Path
 
 _MOST = 2**18
-# systemd's search path. A file in a later directory overrides one of the same name.
+# The directories in which systemd looks for configuration. A file in a later one overrides a file of the same name in
+# an earlier one.
 _SYSTEMD_PATH = ("lib", "usr/lib", "usr/local/lib", "run", "etc")
 
 
@@ -64,7 +65,10 @@ def names(folder: Path) -> list[str]:
 
 
 def merged(root: Path, directory: str) -> dict[str, str]:
-    """The .conf files of a drop-in directory in the order in which systemd applies them, as paths below root."""
+    """Return the .conf files of a systemd drop-in directory, in the order in which systemd applies them.
+
+    The result maps each file name to its path relative to `root`.
+    """
     files = {
         name: f"{top}/{directory}/{name}"
         for top in _SYSTEMD_PATH

@@ -35,11 +35,14 @@ _INSIDE = re.compile(
 
 
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """Return the result of closed(). nft runs only if nf_tables is loaded, because it would load the module."""
+    """Return the cluster traffic that this host's firewall drops, in the format of closed().
+
+    nft is run only if the kernel module nf_tables is already loaded, because running it would load that module.
+    """
     if os.geteuid() != 0:
         return _unknown("reading the firewall rules requires root")
     modules = text(root / "proc/modules") or ""
-    # A kernel that lists no modules has everything built in.
+    # If /proc/modules is empty, the kernel has everything built in, so nft is safe to run.
     nft = not modules or "\nnf_tables " in f"\n{modules}"
     legacy = any(text(root / f"proc/net/{each}_tables_names") for each in ("ip", "ip6"))
     if not nft and not legacy:
@@ -69,15 +72,15 @@ def closed(
     interfaces: Sequence[str],
     subnets: Sequence[str] = (),
 ) -> dict[str, Any]:
-    """Return the flows that the firewall drops.
+    """Return the flows (protocol, port and direction) that the firewall drops.
 
-    "closed" and "pods" are the host and pod flows that are certainly dropped. "perhaps" are the host flows that may be.
-    Each entry has the fields of the flow and of its Place, and `by` and `by_policy` of its Drop. If the rules are
-    unknown, the lists are None and "reason" is set.
+    In the result, "closed" has the flows to the host that are certainly dropped, "perhaps" those that may be dropped,
+    and "pods" the pod flows that are certainly dropped. Each entry describes the flow and the chain that drops it. If
+    the rules are unknown, the lists are None and "reason" is set.
 
-    `rulesets` has the output for iptables, ip6tables and nftables: "" if the command is missing, None if it failed. For
-    `flows`, see Flow in plugin_utils/_checks/firewall_flows.py; only protocol and port are required. `interfaces` are
-    those that lead to other hosts. `subnets` are the pod and Service subnets, which contain no host.
+    `rulesets` has the rule listings of iptables, ip6tables and nftables: "" if the command is missing, None if it
+    failed. For `flows`, see Flow in plugin_utils/_checks/firewall_flows.py; only protocol and port are required.
+    `interfaces` are those that lead to other hosts. `subnets` are the pod and Service subnets, which contain no host.
     """
     if all(printed == "" for printed in rulesets.values()):
         return _unknown(
@@ -179,7 +182,10 @@ def _chains(tool: str, printed: str | None, version: int) -> dict[str, Chain] | 
 
 
 def _tool(place: Place, chains: Mapping[str, Chain]) -> str:
-    """Return the tool that manages these rules. Direct changes would be overwritten by ufw or firewalld."""
+    """Return the tool that manages the chain at `place`, so that the suggested fix can use it.
+
+    ufw and firewalld would overwrite a change made directly with iptables or nft.
+    """
     if place.table == "firewalld":
         return "firewalld"
     if place[1:3] in _TABLES_OF_IPTABLES:
@@ -196,7 +202,7 @@ def _interfaces(root: Path, versions: Sequence[int]) -> list[str]:
     names = [words[0] for words in map(str.split, routes) if words]
     if 6 in versions:
         routes = (text(root / "proc/net/ipv6_route") or "").splitlines()
-        # Every interface has link-local and multicast routes.
+        # Skip link-local and multicast routes, because every interface has them.
         names += [
             words[-1]
             for words in map(str.split, routes)

@@ -22,13 +22,16 @@ from .x509 import ca_keys
 ENCRYPTION = "secrets_encryption.yaml"
 # The keys and certificates that cannot be regenerated, relative to kube_cert_dir.
 KEYS = ("ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key", "sa.key", "sa.pub")
-# A marker file in kube_config_dir while a recovery installs the host. A reset or an OS reinstall removes it.
+# The name of a marker file in kube_config_dir that exists while a disaster recovery is installing the host. A reset or
+# an OS reinstall removes it.
 RECOVERING = "k8n-recovering"
 STOPPED_API_SERVER = "kube-apiserver.yaml.stopped"
-# kubeadm init writes this near its end. Without it, no node can have joined.
+# The etcd key of the cluster-info ConfigMap, which kubeadm init writes near its end. If a database lacks it, no node
+# can have joined that cluster.
 _INITIALIZED = b"/registry/configmaps/kube-public/cluster-info"
 _COMPONENTS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
-# Options that name an input file. Logs, sockets and directories are created when a component starts.
+# Matches the names of component flags whose value is a file that must exist at startup. It excludes logs, sockets and
+# directories, which a component creates itself.
 _INPUT = re.compile(r"(?<!log-)file$|(?<!bootstrap-kube)config$|-(key|certificate|authority)$")
 _YAML_PATH = re.compile(r"^[ -]*(\w[\w-]*) *: *[\"']?(/[^\s\"']+)", re.MULTILINE)
 _KEY_FIELD = re.compile(
@@ -37,7 +40,10 @@ _KEY_FIELD = re.compile(
 
 
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """Return the restore_probe values that need no command. `wants` may set Kubespray's directory variables."""
+    """Return the part of the restore_probe module's result that can be read from files.
+
+    `wants` may set Kubespray's directory variables, such as kube_config_dir.
+    """
 
     def at(path: str) -> Path:
         return root / path.lstrip("/")
@@ -109,7 +115,7 @@ def contains(database: Path, key: bytes) -> bool:
 
 
 def encryption_keys(configuration: str) -> list[str]:
-    """A digest of each key with its provider and name: decryption needs all three."""
+    """Return a digest of each encryption key together with its provider and name, since decryption needs all three."""
     return sorted({_digest(":".join(each)) for each in encryption_secrets(configuration)})
 
 
@@ -127,7 +133,7 @@ def encryption_secrets(configuration: str) -> Iterator[tuple[str, str, str]]:
 
 
 def service_account_key(public_key: str) -> str:
-    """A digest of sa.pub; empty without one."""
+    """Return a digest of the service account public key (the content of sa.pub), or "" if there is none."""
     return public_key and _digest("".join(public_key.split()))
 
 

@@ -23,7 +23,9 @@ _ASIDE = frozenset(
 )
 _CHAIN = re.compile(r":(\S+) (\S+)")
 _HOOKS = {"INPUT": INPUT, "FORWARD": FORWARD}
-# kube-proxy accepts these ahead of the host's rules. Treating them as unknown would hide every drop on a live node.
+# The ipsets and the packet mark that kube-proxy's ACCEPT rules match, ahead of the host's own rules. They are
+# recognized explicitly: as unknown matches they might accept any packet, and no drop on a running node would be
+# reported as certain.
 _HEALTH_CHECK_SETS = ("KUBE-HEALTH-CHECK-NODE-PORT", "KUBE-6-HEALTH-CHECK-NODE-PORT")
 _MASQUERADE_MARK = "0x4000/0x4000"
 
@@ -77,7 +79,8 @@ def _action(fits: bool | None, target: Sequence[str]) -> Action:
     how, name = target
     if name in _VERDICTS:
         return Action(fits, _VERDICTS[name])
-    # The target may be an unknown extension instead of a chain. ruleset.py detects that.
+    # Treat any other target as a chain. If it is really an unknown iptables extension, ruleset.py finds no such chain
+    # and handles that.
     return Action(fits, GOTO if how == "-g" else JUMP, name)
 
 
@@ -138,5 +141,5 @@ def _in_range(port: int, text: str) -> bool:
     try:
         return int(low or 0) <= port <= int((high or 65535) if colon else low)
     except ValueError:
-        # A name from /etc/services, which iptables-save does not print.
+        # The value is not a number, but a service name. iptables-save never prints those, so treat it as no match.
         return False

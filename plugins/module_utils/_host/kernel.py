@@ -59,7 +59,7 @@ def collect(
 
 def _options(root: Path, release: str) -> tuple[str | None, dict[str, str]]:
     """Return the path of the kernel config, and its options without the CONFIG_ prefix."""
-    # The same paths, in the same order, that kubeadm searches.
+    # The locations of the kernel config that kubeadm searches, in the same order.
     for path in (
         "proc/config.gz",
         f"boot/config-{release}",

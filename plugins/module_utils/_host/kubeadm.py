@@ -29,8 +29,8 @@ _BIN = "/usr/local/bin"
 _CLUSTER_INFO = "/api/v1/namespaces/kube-public/configmaps/cluster-info"
 _COMMAND_SECONDS = 4.0
 _VERSION = re.compile(r"[0-9]+\.[0-9]+\.[0-9]+")
-# How long to wait for a running kubeadm. It outlives an interrupted run, and an immediate rerun would otherwise mistake
-# its partial state for a failure.
+# How long to wait for a running kubeadm process to exit. kubeadm keeps running after Ansible is interrupted, and an
+# immediate rerun would otherwise mistake its unfinished work for a failure.
 _KUBEADM_WAIT_SECONDS = 14.0
 _PAUSE_SECONDS = 1.0
 _NETWORKS = "etc/cni/net.d"
@@ -90,7 +90,7 @@ def state(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
         # exited.
         at_work = _runs("kubeadm", root)
         found = _state(wants, root, timeouts)
-        # A running kubelet with a bootstrap kubeconfig completes the join by itself.
+        # Also wait for a running kubelet that has only a bootstrap kubeconfig, because it completes the join by itself.
         joins = found["joining"] and not found["joined"] and _runs("kubelet", root)
         if not (at_work or joins) or time.monotonic() > deadline:
             optional = {
@@ -138,7 +138,10 @@ def _programs(wants: Mapping[str, Any], root: Path) -> Path:
 def _versions(
     wants: Mapping[str, Any], root: Path, timeouts: dict[str, str]
 ) -> dict[str, str | None]:
-    """Return the versions of etcd and the kubelet, which an upgrade replaces before the first API server."""
+    """Return the versions of the etcd and kubelet binaries.
+
+    They reveal an interrupted upgrade, which replaces them before it upgrades the first API server.
+    """
     config = wants.get("kube_config_dir") or _CONFIG
     used_with = {"etcd": control_plane.ETCD_ENV, "kubelet": f"{config}/{control_plane.API_SERVER}"}
     found = {}
@@ -177,7 +180,7 @@ def _read_only(path: Path) -> bool:
 def _controllers(root: Path) -> list[str] | None:
     unified = text(root / _UNIFIED)
     if unified is not None:
-        # cgroup v2 always provides these two, and does not list them.
+        # Add "devices" and "freezer", which cgroup v2 always provides but does not list as controllers.
         return sorted({*unified.split(), "devices", "freezer"})
     listed = text(root / "proc/cgroups")
     if listed is None:

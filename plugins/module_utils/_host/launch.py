@@ -26,13 +26,14 @@ if TYPE_CHECKING:
     # For type checking only: collect is slow to load, and only the child process needs it.
     from .collect import Answer
 
-# If a sudo call takes longer than this, running the collectors as root is not worth another one.
+# If one sudo call takes longer than this, the collectors run as the SSH user, to avoid another slow call.
 _QUICK_SUDO_SECONDS = 5.0
 # Timeout for all collectors, including the startup of sudo and Python.
 _SECONDS = 55.0
 _MOST_ANSWER = 2**18
 _COLLECT = f"{boot.PACKAGE}.collect"
-# The request goes through standard input, where other users cannot read it.
+# The command that starts the collector process. Its code and arguments are sent on standard input, because other users
+# can read a command line.
 _PYTHON = (sys.executable or "python3", *boot.OPTIONS)
 
 
@@ -59,7 +60,8 @@ def launch(
             return _run([*argv, *_PYTHON], first + request, password)
         except LaunchError as exc:
             reason = str(exc)
-            # Do not retry without root: permission errors would then hide the crash or timeout.
+            # After a crash or timeout, do not retry as the SSH user: that attempt's permission errors would hide the
+            # real cause.
             if reason.startswith((CRASH, TIMEOUT)):
                 break
     return {"root": False, "container": None, "found": {}, "failed": {"": reason}}
@@ -73,7 +75,8 @@ def _launch_methods(
     status = sudo["status"]
     if status == "passwordless" and sudo["seconds"]["median"] <= _QUICK_SUDO_SECONDS:
         return (sudo_with(command, ["-n"]), b""), as_login
-    # prompt_unknown works too, because the password is sent without waiting for a prompt.
+    # The status prompt_unknown (sudo accepts the password, but shows a prompt that Ansible does not recognize) is fine
+    # here, because the password is sent without waiting for a prompt.
     if (
         status in ("password_ok", "prompt_unknown")
         and sudo["seconds"]["median"] <= _QUICK_SUDO_SECONDS
@@ -85,7 +88,7 @@ def _launch_methods(
 
 def _run(argv: Sequence[str], text: bytes, password: str | None) -> Answer:
     try:
-        # AnsibleModule.run_command has no timeout.
+        # Use subprocess, because AnsibleModule.run_command has no timeout.
         process = subprocess.Popen(  # pylint: disable=ansible-bad-function
             argv,
             stdin=subprocess.PIPE,
@@ -98,7 +101,8 @@ def _run(argv: Sequence[str], text: bytes, password: str | None) -> Answer:
     try:
         answer, complaint = process.communicate(text, _SECONDS)
     except subprocess.TimeoutExpired as exc:
-        # A sudo that has become root cannot be killed, but exits when its child times out.
+        # The kill is denied once sudo has become root. sudo then exits when the collector process reaches its own
+        # timeout.
         with contextlib.suppress(PermissionError):
             process.kill()
         raise LaunchError(f"{TIMEOUT}the collectors did not finish in {_SECONDS:g} s") from exc

@@ -22,7 +22,7 @@ from .pulls import ACCEPT, MAX_MANIFEST, sources
 _SECONDS_EACH_STEP = 30.0
 _AT_ONCE = 4
 _BLOCK = 1 << 20
-# For example, a login page that some servers return for every request.
+# The error for a response that is not an image manifest, such as a login page that a server returns for every request.
 _NO_IMAGE = "the registry's response is not an image manifest"
 
 
@@ -90,7 +90,8 @@ def _image(proxies: Mapping[str, str], image: Mapping[str, Any]) -> None:
         for architecture in image["architectures"]:
             _whole(opened, base, manifest, architecture)
         return
-    # Report a 401 or a rate limit first, since that endpoint may have the image. Then a 404, then connection errors.
+    # If all registry endpoints failed, report the most informative error: first a 401 or a rate limit, since that
+    # endpoint may have the image, then a 404, then any other.
     errors.sort(key=lambda exc: {401: 0, RATE_LIMITED: 0, 404: 1}.get(web.said(exc).status or 0, 2))
     raise (
         errors[0] if errors else _MismatchError("no registry endpoint is configured for the image")

@@ -26,13 +26,13 @@ _MAX_SERVERS = 8
 _MAX_ADDRESS = 80
 # When to resend a query, as a resolver would, because UDP packets can be lost.
 _ASK_AGAIN_SECONDS = (0.7, 1.4)
-# The read timeout of CoreDNS's forward plugin.
+# The default time to wait for a DNS server, which is the read timeout of CoreDNS's forward plugin.
 _TIMEOUT_SECONDS = 2.0
-# Below the collector's own time limit.
+# The longest total wait for a DNS server. It must stay below this collector's timeout in collect.py.
 _MAX_SECONDS = 25
 _MAX_ATTEMPTS = 5
-# First query the root NS records, which every resolver has cached. Then query localhost, because some servers drop the
-# first query to prevent abuse. A refusal also counts as a response.
+# The DNS questions to send. The first attempt asks for the root NS records, which every resolver has cached. Retries
+# ask for localhost, because some servers drop root queries to prevent abuse. A refusal also counts as a response.
 _QUESTIONS = (b"\x00" + struct.pack("!HH", 2, 1), b"\x09localhost\x00" + struct.pack("!HH", 1, 1))
 _RESOLVED_STUBS = ("127.0.0.53", "127.0.0.54")
 _PORT = 53
@@ -65,7 +65,8 @@ def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]
     """
     configured = text(root / "etc/resolv.conf")
     if configured is None:
-        # Without the file, the resolver queries localhost.
+        # A missing resolv.conf is valid (the resolver then queries localhost), so report no servers. An unreadable one
+        # gives None.
         missing = not (root / "etc/resolv.conf").exists() and (root / "etc").is_dir()
         return {"servers": [] if missing else None}
     addresses = name_servers(configured)

@@ -20,7 +20,8 @@ _TIMEOUT_SECONDS = 2.0
 _MAX_INTERFACES, _MAX_ADDRESSES, _MAX_ROUTES = 40, 16, 80
 # Interfaces to ignore on a live cluster: one veth per pod, and the dummy interfaces with Service addresses.
 _OF_PODS = re.compile(r"(cali|lxc|veth|tap)[0-9a-f]{6,}$|kube-ipvs0$|nodelocaldns$")
-# Ansible's setup module looks these up in the routing table. No packet is sent.
+# The addresses that Ansible's setup module looks up in the routing table to find a host's default addresses. No packet
+# is sent to them.
 _DESTINATIONS = {"ipv4": "8.8.8.8", "ipv6": "2404:6800:400a:800::1012"}
 # Calico installs routes through BIRD, or through Felix with protocol number 80.
 _CALICO_PROTOCOLS = ("bird", "12", "80")

@@ -31,7 +31,8 @@ _VERDICTS = {"accept": ACCEPT, "drop": DROP, "reject": DROP, "return": RETURN, "
 # Statements that neither match packets nor give a verdict.
 _ASIDE = frozenset({"counter", "log", "mangle", "comment", "notrack"})
 _FAMILY = {4: "ip", 6: "ip6"}
-# Larger address sets are blocklists, which would take seconds to compare.
+# A set with more addresses than this is probably a blocklist, and would take seconds to compare. Whether it matches is
+# reported as unknown.
 _MAX_ADDRESSES = 1000
 
 

@@ -37,7 +37,7 @@ def is_address(host: str) -> bool:
 
 
 def in_network(host: str, network: str) -> bool:
-    """False if host is a name or network is neither a CIDR nor an address."""
+    """Return whether the IP address `host` is in `network`. False if either is not an address or a CIDR."""
     try:
         return ipaddress.ip_address(host) in ipaddress.ip_network(network, strict=False)
     except ValueError:

@@ -33,7 +33,7 @@ def output(argv: Sequence[str], timeout: float, limit: int = 1 << 20) -> str | N
 
 def _attempt(argv: Sequence[str], timeout: float, limit: int) -> str | None:
     try:
-        # AnsibleModule.run_command has neither a timeout nor an output limit.
+        # Use subprocess, because AnsibleModule.run_command has neither a timeout nor an output limit.
         process = subprocess.Popen(  # pylint: disable=ansible-bad-function
             list(argv),
             stdin=subprocess.DEVNULL,

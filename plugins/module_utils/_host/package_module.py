@@ -29,7 +29,8 @@ _IMPORT = "import sys, apt_pkg; print('%d.%d' % sys.version_info[:2])"
 _BINDINGS = "/usr/lib/python3/dist-packages/apt"
 # Ansible's apt module respawns under the first of these interpreters that has python3-apt.
 _SYSTEM_PYTHONS = ("/usr/bin/python3", "/usr/bin/python")
-# A repository's URL can have a password, or a token in its path.
+# Matches a repository URL, capturing only its scheme and host for display: it can contain a password, or a token in its
+# path.
 _URL = re.compile(r"(\w+://)(?:\S*@)?([^/\s]*)\S*")
 
 

@@ -30,12 +30,14 @@ _FLOCK = "hhqqi"
 _MAX_STATUS = 16 << 20
 _MAX_NAMES, _MAX_NAME = 20, 100
 _PACKAGE = re.compile(r"^Package: (\S+)\nStatus: \S+ (\S+) (\S+)$", re.MULTILINE)
-# Package states that are not broken. The next dpkg run processes pending triggers.
+# The dpkg package states that do not count as broken. Pending triggers are harmless, because the next dpkg run
+# processes them.
 _WHOLE = frozenset(
     {"not-installed", "config-files", "installed", "triggers-awaited", "triggers-pending"}
 )
 _UPGRADE = "unattended-upgr"
-# This process always runs, waiting for shutdown, so it does not indicate an upgrade.
+# A helper of unattended-upgrades that always runs, waiting for shutdown, and so does not indicate an upgrade in
+# progress.
 _WAITS = "unattended-upgrade-shutdown"
 
 

@@ -5,9 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The first packet of a connection, as far as it is known before the cluster exists.
+"""Model the first packet of a cluster connection, for testing it against firewall rules.
 
-A comparison with a firewall rule returns None if it holds for some such packets but not for all.
+Some fields, such as the exact source address, are unknown before the cluster exists. A comparison with a rule returns
+None if its result depends on them.
 """
 
 from __future__ import annotations
@@ -19,7 +20,8 @@ from typing import NamedTuple
 
 INPUT, FORWARD = "input", "forward"
 IPIP = "ipencap"
-# iptables and nft print a protocol as a number or as its name in /etc/protocols, which varies.
+# Maps the other spellings of a protocol to one name. iptables and nft print either its number or its name in
+# /etc/protocols, which varies between distributions.
 _PROTOCOLS = {"4": IPIP, "ipv4": IPIP, "6": "tcp", "17": "udp"}
 _NOT_ROUTED = ("127.0.0.0/8", "224.0.0.0/3", "::1", "fe80::/10", "ff00::/8")
 _OTHER_BRIDGES = ("docker", "virbr", "podman")
@@ -45,7 +47,10 @@ class Address(NamedTuple):
 
 
 class Interface(NamedTuple):
-    """A network interface. If `name` is None, an unknown interface of the CNI plugin, which is not in `uplinks`."""
+    """A network interface.
+
+    If `name` is None, it stands for any interface of the CNI plugin: its name is unknown, but is not one of `uplinks`.
+    """
 
     name: str | None
     uplinks: tuple[str, ...] = ()
@@ -73,7 +78,7 @@ class Packet(NamedTuple):
 
 
 def protocol_name(printed: object) -> str:
-    """The name that Packet uses for a protocol in a rule."""
+    """Convert a protocol number or name from a firewall rule to the name that Packet uses."""
     return _PROTOCOLS.get(str(printed), str(printed))
 
 

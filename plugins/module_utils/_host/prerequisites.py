@@ -23,7 +23,10 @@ _HEAD_BYTES = 16384
 
 
 def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
-    """In the result, "interfaces" and "files" map each name to whether it exists, or to None if unknown."""
+    """Return whether the required interfaces and files exist, and details of glibc, the CPU and dnf.
+
+    "interfaces" and "files" map each name to whether it exists, or to None if unknown.
+    """
     return {
         "interfaces": {name: _is_interface(name) for name in wants.get("required_interfaces", ())},
         "files": {name: _exists(name) for name in wants.get("required_files", ())},

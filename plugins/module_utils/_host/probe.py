@@ -22,10 +22,10 @@ from .launch import launch
 
 
 def probe(request: Mapping[str, Any], program: bytes) -> dict[str, Any]:
-    """Run the sudo check, the hostname check and the collectors, and return their results.
+    """Run the sudo check, the hostname check and the data collectors, and return their results.
 
-    `request` has the module's options sudo, hostname and control, and Ansible's remote_tmp. `program` is the code for
-    the root process.
+    `request` has the module's options sudo, hostname and control, and Ansible's remote_tmp. `program` is the packed
+    code of the collectors, which runs in a second process, as root if possible.
     """
     # Start the lookup first and read its result last, so that a slow DNS query overlaps with the sudo check.
     names = HostnameCheck(**request["hostname"])
@@ -44,7 +44,7 @@ def probe(request: Mapping[str, Any], program: bytes) -> dict[str, Any]:
 
 
 def wanted(given: str | None, login: str, remote_tmp: str) -> dict[str, Any]:
-    """Build the collectors' request from the encoded `given`, the SSH user's name, and that user's remote_tmp."""
+    """Return the arguments for the collectors: the base64 JSON in `given`, plus details of the SSH user `login`."""
     return {
         **(json.loads(base64.b64decode(given)) if given else {}),
         "login": login,

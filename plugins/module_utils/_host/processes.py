@@ -16,9 +16,10 @@ from typing import Iterator, NamedTuple
 
 from .files import text
 
-# A service or scope in a cgroup path. A container's processes are in a scope; the slices above it are irrelevant.
+# Matches the service or scope in a cgroup path, skipping the slices above it. A container's processes are in a scope.
 _UNIT = re.compile(r"[^/]+\.(?:service|scope)(?=/|$)")
-# The cgroup of systemd itself, which is not at the root in a container that runs its own systemd.
+# Matches the cgroup of systemd (PID 1), and captures the path above init.scope. That path is empty, except in a
+# container that runs its own systemd.
 _SYSTEMD = re.compile(r"^(?:0:|\d+:name=systemd):/(.*?)/?init\.scope$", re.MULTILINE)
 # The systemd hierarchy for cgroup v2, v1 and hybrid mode.
 _TREES = ("sys/fs/cgroup", "sys/fs/cgroup/systemd", "sys/fs/cgroup/unified")
@@ -73,7 +74,7 @@ def running(units: frozenset[str], root: Path) -> list[str] | None:
     slices = [root / tree / top / "system.slice" for tree in _TREES for top in tops]
     if not any(folder.is_dir() for folder in slices):
         return None
-    # systemd removes the cgroup of a stopped unit.
+    # A unit is running if its cgroup directory exists, because systemd removes it when the unit stops.
     return sorted(unit for unit in units if any((folder / unit).is_dir() for folder in slices))
 
 

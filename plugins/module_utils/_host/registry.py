@@ -46,7 +46,8 @@ def endpoints(registry: Mapping[str, Any]) -> list[dict[str, Any]]:
         ca = [*each.get("ca", ()), *_files(directory, netloc, "*.crt")]
         pairs = [[path, f"{path[:-4]}key"] for path in _files(directory, netloc, "*.cert")]
         found.append({"client": next(iter(pairs), ()), **each, "ca": ca})
-    # Files that Kubespray did not write are only partly parsed, so skip TLS verification for their endpoints.
+    # Also try the mirrors in a registry configuration that the user wrote by hand. Its TLS settings are not parsed, so
+    # skip verification for them.
     if not registry.get("configured") and (own := _own_configuration(directory, host)):
         mirrors = [
             f"{url}/v2" for url in re.findall(r"""host\.["'](https?://[^/"'@]+)[/"']""", own)
@@ -96,7 +97,8 @@ def opener(endpoint: Mapping[str, Any], proxies: Mapping[str, str], seconds: flo
         except urllib.error.HTTPError as exc:
             challenge = exc.headers.get("WWW-Authenticate", "")
             token = exc.code == _UNAUTHORIZED and _token(plain, challenge, url)
-            # For the API root it is enough that the token service responds.
+            # A request for the API root (/v2/) is not repeated with the token: it only tests reachability, which the
+            # token service's response has shown.
             if not token or url.endswith("/"):
                 raise
             exc.close()
@@ -104,7 +106,8 @@ def opener(endpoint: Mapping[str, Any], proxies: Mapping[str, str], seconds: flo
         try:
             return plain(method, url, {**headers, **authorization})
         except urllib.error.HTTPError as exc:
-            # Some registries hide private repositories from an anonymous user.
+            # Report these as "credentials required", because some registries answer 403 or 404 to hide a private
+            # repository from an anonymous user.
             if exc.code in ((403, 404) if endpoint.get("credentials") else (403,)):
                 exc.code = _UNAUTHORIZED
             raise
@@ -146,7 +149,8 @@ def probe(
         root = re.sub(r"/v2/.*", "/v2", parts.path)
         ask = web.asking(opener(endpoint, proxies, seconds))
         answer = ask("GET", f"{parts.scheme}://{parts.netloc}{root}/")
-        # containerd never requests the API root, so a mirror below a path need not serve it.
+        # Accept a 403 or 404 from a mirror that is below a path or needs credentials. containerd never requests the API
+        # root, so such a mirror can work without serving it.
         opaque = root != "/v2" or endpoint.get("credentials")
         usable = answer.status in _REACHED or (opaque and answer.status in (403, 404))
         return None if usable else answer
@@ -163,7 +167,8 @@ def probe(
         if UNTRUSTED in error:
             works = ca and not ping({**endpoint, "ca": [ca]})
             return {**answer._asdict(), **({"works_with": "ssl_cert_file"} if works else {})}
-        # On the default ports, a reset handshake and a page over HTTP are more likely a web filter.
+        # The errors that suggest a registry that speaks only plain HTTP. On the default ports only a refused connection
+        # counts, because a broken TLS handshake there is more likely caused by a web filter.
         symptom = "SSL|handshake|EOF|reset" if re.search(r":\d+/", endpoint["url"]) else "refused"
         if endpoint["url"].startswith("https:") and re.search(symptom, error):
             url = endpoint["url"].replace("https:", "http:", 1)
@@ -175,7 +180,10 @@ def probe(
 def _until_one_works(
     ping: Callable[[Mapping[str, Any]], Answer | None], listed: Sequence[Mapping[str, Any]]
 ) -> list[Answer]:
-    """Return all failures, or [] if one endpoint works. Attempts overlap, so a hung mirror blocks no other."""
+    """Ping the endpoints, and return [] as soon as one works, otherwise all failures.
+
+    The attempts overlap, so that a mirror that hangs does not delay the others.
+    """
     failures = {}
     for number, result in staggered(ping, listed, _HEAD_START_SECONDS):
         if result is None:

@@ -69,7 +69,7 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
 
 
 def _commands(root: Path) -> list[dict[str, str]]:
-    """The drop-ins that replace the command of a unit that Kubespray writes."""
+    """Return the systemd drop-ins that override ExecStart of the kubelet, containerd or etcd service."""
     found = {}
     for unit in ("kubelet", "containerd", "etcd"):
         for path in merged(root, f"systemd/system/{unit}.service.d").values():

@@ -27,9 +27,10 @@ _NO = ("0", "no", "false", "off")
 
 
 class Repository(NamedTuple):
-    """A package repository. One of `paths` must exist; if there are none, only the server can be checked.
+    """A package repository.
 
-    A path may contain a secret.
+    It works if one of the URL `paths` exists. If `paths` is empty, only the connection to the server can be checked. A
+    path may contain a secret, so it must not be shown.
     """
 
     file: str
@@ -68,7 +69,8 @@ def _apt(proxies: Mapping[str, str], etc: Path) -> Iterator[Repository]:
             )
         ]
         proxy = next(filter(None, choices), "")
-        # A flat repository needs no Release file.
+        # Check for a Release file only if its URL is known and public. A flat repository (the suite ends with "/")
+        # needs none.
         exact = suite and not (login or suite.endswith("/") or "$" in base + suite)
         paths = [f"{base.rstrip('/')}/dists/{suite}/{name}" for name in ("InRelease", "Release")]
         yield Repository(
@@ -81,7 +83,10 @@ def _apt(proxies: Mapping[str, str], etc: Path) -> Iterator[Repository]:
 
 
 def _sources(path: Path) -> Iterator[tuple[str, str]]:
-    """Each URL with a suite, which is empty if the source is trusted without a Release file."""
+    """Yield (URL, suite) for each source in an apt sources file.
+
+    The suite is empty for a source marked trusted, which needs no Release file.
+    """
     content = re.sub(r"(?m)^#.*\n?", "", text(path) or "")
     if path.suffix == ".list":
         for options, url, suite in _ONE_LINE.findall(content):
@@ -102,7 +107,7 @@ def _sources(path: Path) -> Iterator[tuple[str, str]]:
 def _dnf(proxies: Mapping[str, str] | None, etc: Path) -> Iterator[Repository]:
     main = (_ini(etc / "dnf/dnf.conf") or _ini(etc / "yum.conf")).get("main", {})
     if proxies is not None:
-        # Without http_proxy, Kubespray removes an existing proxy.
+        # Kubespray overwrites dnf's proxy with http_proxy, and removes it if that variable is not set.
         main["proxy"] = proxies.get("http_proxy", "")
     for path in sorted(etc.glob("yum.repos.d/*.repo")):
         for section in _ini(path).values():

@@ -20,7 +20,7 @@ from .packet import Packet
 ACCEPT, DROP, JUMP, GOTO, RETURN = "accept", "drop", "jump", "goto", "return"
 # The verdicts of a rule with no effect, such as a counter, and of a rule whose effect is unknown.
 NOTHING, ANYTHING = "nothing", "anything"
-# Real rulesets nest only a few levels deep, and the kernel rejects loops.
+# The limit on nested jumps between chains. Real rulesets nest only a few levels deep, and the kernel rejects loops.
 _MAX_DEPTH = 16
 
 

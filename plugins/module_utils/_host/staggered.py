@@ -20,7 +20,10 @@ _Result = TypeVar("_Result")
 def staggered(
     attempt: Callable[[_Item], _Result], items: Sequence[_Item], head_start: float
 ) -> Iterator[tuple[int, _Result]]:
-    """Yield (index, result) as attempts finish. The next starts after a result, or after `head_start` seconds."""
+    """Run `attempt` on each item in a thread, and yield (index, result) as the attempts finish.
+
+    Each attempt starts when an earlier one finishes, or `head_start` seconds after the previous one started.
+    """
     finished: queue.Queue[int] = queue.Queue()
     results: dict[int, _Result] = {}
     errors: dict[int, Exception] = {}

@@ -18,7 +18,7 @@ from . import mounts
 from .files import text
 
 _MEGABYTE = 2**20
-# More than the unpacked size of any built-in Ansible module.
+# The temporary space to require, which is more than the unpacked size of any built-in Ansible module.
 _MODULE_BYTES = _MEGABYTE
 # Marker paths of immutable systems: Flatcar, and those based on ostree.
 _IMMUTABLE = ("usr/share/flatcar", "run/ostree-booted")
@@ -36,7 +36,7 @@ def remote_tmp(path: str) -> dict[str, Any]:
 
 
 def check_temp_space() -> None:
-    """Raise OSError if no temporary directory has space for an Ansible module. Searches as tempfile does."""
+    """Raise OSError if none of the directories that tempfile tries has space for an Ansible module."""
     named = (os.environ.get(name) for name in ("TMPDIR", "TEMP", "TMP"))
     for folder in [*filter(None, named), "/tmp", "/var/tmp", "/usr/tmp", os.getcwd()]:
         with contextlib.suppress(OSError):

@@ -33,7 +33,8 @@ _IN_FILES = {
     "etcd_events_data_dir": ("etc/etcd-events.env", r"^ETCD_DATA_DIR=(\S+)"),
 }
 _PEER = re.compile(rb'"peerURLs":\["(https?://[\w.:\[\]-]{1,260})"')
-# etcd preallocates 16 MiB, even for an empty database.
+# A larger database file is assumed to have Kubernetes objects, and is not searched. etcd preallocates 16 MiB even for
+# an empty one.
 _MAX_BYTES = 2**26
 
 
@@ -57,7 +58,10 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, str]:
 
 
 def unused_etcd_peers(wants: Mapping[str, Any], root: Path = Path("/")) -> list[str]:
-    """The peer URLs in etcd data that has no Kubernetes objects. etcd prefers them to its configuration."""
+    """Return the peer URLs stored in a leftover etcd database that has no Kubernetes objects.
+
+    They matter because etcd would use them instead of the peers in its configuration.
+    """
     database = etcd_member(wants, root)[2]
     with suppress(OSError):
         if database.stat().st_size < _MAX_BYTES and not contains(database, b"/registry/"):

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The host's own sysctl settings, in the file that Kubespray reloads and in the files that follow it at boot."""
+"""Read the sysctl file that Kubespray reloads, and the sysctl.d files that can override it at boot."""
 
 from __future__ import annotations
 
@@ -62,11 +62,14 @@ def _after(path: Path, root: Path) -> list[str]:
 
 
 def settings(content: str) -> dict[str, str]:
-    """The last value of each key, the key as a path below /proc/sys. Patterns and excluded keys are left out."""
+    """Parse a sysctl file into the last value of each key, omitting glob patterns and exclusion lines.
+
+    Keys are returned as paths below /proc/sys, such as net/ipv4/ip_forward.
+    """
     found = {}
     for line in content.splitlines():
         key, equals, value = line.strip().partition("=")
-        # A leading - means that a failure does not matter.
+        # Strip a leading "-", which only tells sysctl to ignore a failure to set the key.
         key = key.strip().lstrip("-")
         if not equals or not key or key[0] in "#;" or "*" in key or ".." in key:
             continue
@@ -75,7 +78,11 @@ def settings(content: str) -> dict[str, str]:
 
 
 def _path(key: str) -> str:
-    """Convert a key to a path. Per sysctl.d(5), the first "." or "/" is the separator, and the other is literal."""
+    """Convert a sysctl key to a path below /proc/sys.
+
+    Per sysctl.d(5), whichever of "." and "/" comes first is the separator, and the other one is literal:
+    net.ipv4.conf.eth0/1.forwarding becomes net/ipv4/conf/eth0.1/forwarding.
+    """
     first = next((char for char in key if char in "./"), "/")
     return key.strip("/") if first == "/" else dotted(key)
 

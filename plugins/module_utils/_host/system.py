@@ -23,7 +23,7 @@ _MEMORY = re.compile(r"^(\w+):\s+(\d+) kB$", re.MULTILINE)
 # The UTF-8 locales that Ansible looks for on a host, in order of preference.
 _UTF8 = ("C.UTF-8", "en_US.UTF-8")
 _LOCALE_FILES = ("etc/default/locale", "etc/locale.conf")
-# In order of precedence.
+# The variables that set the locale, in order of precedence.
 _LOCALE_VARIABLES = ("LC_ALL", "LANG")
 _MOST_NAME = 100
 

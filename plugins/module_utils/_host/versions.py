@@ -25,7 +25,8 @@ def version_output(program: Path | str, seconds: float, retry: bool = False) -> 
     If `retry` is true, a timeout is retried with a longer limit, and then raises CommandTimeoutError.
     """
     script = text(program, _SCRIPT_BYTES) or ""
-    # With etcd_deployment_type docker, etcd is a script that starts the member's container regardless of its arguments.
+    # With etcd_deployment_type docker, etcd is a wrapper script that would start the member's container even for
+    # --version. Read the image tag from the script instead of running it.
     if script.startswith("#!") and "docker run " in script:
         tag = _TAG.search(script)
         return tag.group(1) if tag else ""

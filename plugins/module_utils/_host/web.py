@@ -31,15 +31,17 @@ Open = Callable[[str, str, Mapping[str, str]], Any]
 
 _TRANSIENT = (408, RATE_LIMITED, 500, 502, 503, 504)
 _WAIT_SECONDS, _MAX_WAIT_SECONDS = 0.25, 2.0
-# Response timeouts. containerd has none, and a pull-through cache may have to fetch a manifest first.
+# How long to wait for a response when imitating get_url and the container runtime. The latter is longer, because
+# containerd has no timeout, and a pull-through cache may have to fetch a manifest first.
 GET_URL_SECONDS, RUNTIME_SECONDS = 10.0, 20.0
-# The delay before trying the next address, as in Go. get_url also tries it, but only after its timeout.
+# How long to wait for a connection before also trying the server's next IP address, as Go does. get_url tries the next
+# address too, but only after its timeout.
 _FALLBACK_SECONDS = 0.3
 _CONTEXT_LOCK = threading.Lock()
 
 
 class Behavior(NamedTuple):
-    """The behavior of the real client that a probe imitates.
+    """The settings with which a probe imitates one of Kubespray's download clients, such as get_url or containerd.
 
     `go` selects Go's rules for no_proxy and certificates. `ca` has files to trust besides the system's CAs. `client`
     has the client certificate and key files. `retries` is the number of retries after a transient HTTP error.
@@ -69,9 +71,10 @@ class RedirectError(OSError):
     """The server to which a request was redirected cannot be reached."""
 
 
-# The duration of each DNS lookup so far.
+# The duration of each DNS lookup so far. downloads.py extends its deadline if lookups are slow.
 lookup_seconds = [0.0]
-# For each connection, the time at which the real client would stop waiting.
+# For each connection, the time at which the imitated client (get_url or the container runtime) would stop waiting for a
+# response. downloads.py extends its deadline accordingly.
 response_deadlines = [0.0]
 
 
@@ -103,9 +106,10 @@ def _connect(
 
 
 class _ResolvedOnce(urllib.request.HTTPSHandler, urllib.request.HTTPHandler):
-    """A handler that caches DNS lookups, as a runtime does in effect by reusing connections.
+    """A urllib handler that resolves each host name only once.
 
-    If the first DNS server is down, each new lookup would take seconds.
+    If the first DNS server is down, each lookup takes seconds. A container runtime avoids repeating it too, by reusing
+    connections.
     """
 
     def __init__(self, context: ssl.SSLContext, response_seconds: float) -> None:
@@ -128,7 +132,7 @@ class _Redirected(urllib.request.HTTPRedirectHandler):
         asked = super().redirect_request(req, *others)
         if asked is not None:
             asked.method = req.get_method()
-            # The next server may be reached without the proxy.
+            # Drop the proxy's credentials, because the redirect may lead to a server that is reached without the proxy.
             asked.remove_header("Proxy-authorization")
         return asked
 
@@ -182,7 +186,7 @@ def _context(verify: bool, behavior: Behavior) -> ssl.SSLContext:
         context.verify_flags |= 0x80000
         if ssl.HAS_NEVER_CHECK_COMMON_NAME:
             context.hostname_checks_common_name = False
-    # Ignore an unusable file here: it surfaces as a failed handshake.
+    # Ignore a CA or client certificate file that cannot be loaded. The TLS handshake then fails, and that is reported.
     for path in behavior.ca:
         with contextlib.suppress(OSError):
             context.load_verify_locations(path)

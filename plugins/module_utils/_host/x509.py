@@ -32,7 +32,8 @@ def ca_keys(content: str) -> list[str]:
 def same_ca(one: Sequence[str], other: Sequence[str]) -> bool:
     """Return whether two results of ca_keys() are the same CA: the first key of either is in the other.
 
-    Only the first certificate signs. The rest are its chain, which two clusters may share, or a CA in rotation.
+    Only the first certificate in a CA file signs certificates. The others are its chain, which two clusters may share,
+    or a second CA during a rotation.
     """
     return any(key in other for key in one[:1]) or any(key in one for key in other[:1])
 
@@ -53,7 +54,7 @@ def elements(data: bytes) -> list[tuple[int, bytes]]:
 
 
 def _split(data: bytes) -> tuple[int, bytes, bytes]:
-    """Tag and content of the first element, and the rest."""
+    """Return the tag and content of the first DER element in `data`, and the bytes that follow it."""
     tag, length, start = data[0], data[1], 2
     if length & 0x80:
         start += length & 0x7F

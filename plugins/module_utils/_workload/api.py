@@ -7,8 +7,8 @@
 
 """A client for the API server of this host, with the administrator's credentials.
 
-The test polls and sends one request per node, so a kubectl process per request would dominate its cost. It also needs
-status codes, to tell a policy from a fault.
+The workload test polls and sends one request per node, so starting kubectl for each would take most of its time. It
+also needs HTTP status codes, to distinguish a rejection by an admission policy from a broken cluster.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from .._cluster.kubelet import credentials
 from .._host import control_plane
 from .._host.files import text
 
-# An admission webhook may take up to 30 seconds.
+# The request timeout, which allows for an admission webhook's maximum of 30 seconds.
 _TIMEOUT = 35.0
 _PAGE = 500
 _MAX_TEXT = 500
@@ -51,13 +51,17 @@ class ApiError(Exception):
 
 
 def one_line(message: object) -> str:
-    """A message of bounded length, without a final full stop."""
+    """Return a message on one line, truncated and without a final period."""
     return " ".join(str(message).split())[:_MAX_TEXT].rstrip(".")
 
 
 def is_policy(message: str) -> bool:
-    """Whether an error is a decision of admission control. Events carry only the text, not the status."""
-    # RBAC also says "is forbidden", but a controller without its permissions is a fault.
+    """Return whether an error message is a rejection by admission control.
+
+    This checks the text, because Events carry no HTTP status.
+    """
+    # Exclude RBAC denials, which also contain "is forbidden": a controller that lacks its permissions means that the
+    # cluster is broken.
     return any(words in message for words in _POLICY_WORDS) and 'forbidden: User "' not in message
 
 
@@ -81,7 +85,7 @@ class Api:
             raise ApiError(f"cannot load the credentials in {path}: {exc}") from exc
 
     def request(self, method: str, path: str, body: Any = None, timeout: float = _TIMEOUT) -> Any:
-        """The decoded response; an empty dictionary if it is not JSON."""
+        """Send a request, retrying transient etcd errors. Return the decoded JSON, or {} if it is not JSON."""
         retries = 0
         while True:
             try:

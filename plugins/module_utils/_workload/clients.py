@@ -20,10 +20,10 @@ from contextlib import suppress
 from .._cluster import dns
 from .._peer_agent import MESSAGE_BYTES, NONCE_BYTES, path_mtus
 
-# Large enough for several full-size TCP segments, even with jumbo frames.
+# The amount of data in the TCP stream test: enough for several full-size segments, even with jumbo frames.
 STREAM_BYTES = 1000 * MESSAGE_BYTES
 _BURST = 40
-# From linux/in.h and linux/in6.h.
+# The socket options IP_MTU and IPV6_MTU, from linux/in.h and linux/in6.h.
 _IP_MTU, _IPV6_MTU = 14, 24
 _LARGEST_PACKET = 65535
 
@@ -67,7 +67,10 @@ def burst(address: str, port: int, nonce: bytes, timeout: float) -> str | None:
 
 
 def full_size(address: str, port: int, nonce: bytes, timeout: float) -> str | None:
-    """Send one unfragmented packet of the pod's route MTU. Path MTU discovery may lower that for a retry."""
+    """Check that an unfragmented packet as large as the pod's route MTU reaches the other pod.
+
+    Path MTU discovery may lower that MTU, so a retry can send a smaller packet.
+    """
     with _datagrams(address, port, timeout) as udp:
         option = (
             (socket.IPPROTO_IPV6, _IPV6_MTU) if ":" in address else (socket.IPPROTO_IP, _IP_MTU)

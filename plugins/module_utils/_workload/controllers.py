@@ -30,7 +30,7 @@ def create(api: Api, namespace: str, image: str) -> tuple[list[str], dict[str, s
     for kind, (group, _owner) in _KINDS.items():
         path = f"/apis/{group}/v1/namespaces/{namespace}/{kind.lower()}s"
         try:
-            # A queue manager, such as Kueue, suspends new Jobs.
+            # Expect no pod if the workload was created suspended, as a queue manager such as Kueue does with new Jobs.
             if not api.request("POST", path, objects.gated(kind, image, namespace))["spec"].get(
                 "suspend"
             ):

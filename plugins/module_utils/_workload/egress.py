@@ -67,8 +67,8 @@ def _destinations(image: str, kube_config_dir: str) -> Iterator[Destination]:
     mirrors = registries.read(text(f"/etc/containerd/certs.d/{parsed.registry}/hosts.toml") or "")
     url = urlsplit(mirrors[0][0] if mirrors else f"https://{parsed.registry}")
     address = name = url.hostname or ""
-    # Include local resolvers, which the host can use but pods cannot. The system lookup has no timeout, so first find a
-    # resolver that responds.
+    # To resolve the registry's name, also consider the host's local DNS servers, which pods cannot use. Find one that
+    # responds first, because the system resolver has no timeout.
     resolvers = [each for each in dict.fromkeys([*servers, *listed]) if each not in own][
         :_MAX_SERVERS
     ]

@@ -9,13 +9,14 @@
 
 from __future__ import annotations
 
-# From the pod to another pod: TCP, a burst of UDP packets, one full-size packet, a TCP stream.
+# Probes from the test pod to another one, in order: a TCP connection, a burst of UDP packets, one full-size packet, and
+# a TCP stream.
 POD, LOSS, MTU, STREAM = "pod", "loss", "mtu", "stream"
-# From the pod to Services. HAIRPIN replaces SERVICE if the pod is the only endpoint.
+# Probes from the test pod to Services. HAIRPIN is used instead of SERVICE if the pod is the Service's only endpoint.
 SERVICE, HAIRPIN, API, NODE_PORT = "service", "hairpin", "api", "node_port"
 DNS_UDP, DNS_TCP = "dns_udp", "dns_tcp"
 
 HOST_TO_POD, HOST_TO_SERVICE, OWN_NODE_PORT = "host_to_pod", "host_to_service", "own_node_port"
 KUBELET = "kubelet"
-# These start in the host's network namespace.
+# The probes that are sent from the host's network namespace instead of the pod's.
 ON_HOST = (HOST_TO_POD, HOST_TO_SERVICE, OWN_NODE_PORT, KUBELET)

@@ -104,7 +104,7 @@ def _start(
     found["api_ips"] = kubernetes["spec"]["clusterIPs"]
     expected, errors = controllers.create(api, name, next(iter(by_image)))
     pods = startup.wait(api, name, images, request["patience"])
-    # If no test pod runs, the DaemonSet has already shown the cause.
+    # Check the other controllers only if a test pod runs. Otherwise the DaemonSet's failure already shows the cause.
     if any(pod["state"] == states.RUNNING for pod in pods.values()):
         errors.update(controllers.wait(api, name, expected, request["patience"]))
         for kind, error in errors.items():
@@ -121,14 +121,14 @@ def _daemonsets(namespace: str) -> str:
 
 def _policies(api: Api, paths: Iterable[str]) -> Iterator[str]:
     for path in paths:
-        # A cluster serves only the kinds of its own network plugin.
+        # Ignore errors, because a cluster has only the policy kinds of its own network plugin.
         with suppress(ApiError):
             for each in api.items(f"/apis/{path}"):
                 yield f"{path.rpartition('/')[2]}/{each['metadata']['name']}"
 
 
 def _other_runs(namespaces: Iterable[Any], own: Any) -> Iterator[dict[str, Any]]:
-    """The namespaces of other runs. Their age is measured on the API server's clock."""
+    """Yield the test namespaces that other runs of verify created, with their age by the API server's clock."""
     for each in namespaces:
         metadata = each["metadata"]
         annotations = metadata.get("annotations") or {}
@@ -151,8 +151,8 @@ def delete(api: Api, namespaces: Iterable[str]) -> list[str]:
     """Delete these test namespaces without waiting; any other name is ignored. Returns the errors."""
     errors = []
     for name in filter(objects.NAMESPACE.fullmatch, namespaces):
-        # Delete these directly: the namespace controller starts only after five seconds, and cannot finish while an
-        # APIService is unavailable.
+        # Delete the DaemonSets, Services and PriorityClass explicitly. The namespace controller would start on them
+        # only after five seconds, and cannot finish while an APIService is unavailable.
         for path in (
             _daemonsets(name),
             f"{_NAMESPACES}/{name}/services",

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The peer agent's echo server inside the test pod's network. It outlives its task and exits with the pod."""
+"""Run the echo server of _peer_agent.py in the test pod's network namespace.
+
+The server keeps running after the Ansible task ends, and exits when the pod does.
+"""
 
 from __future__ import annotations
 
@@ -75,8 +78,8 @@ def _bind(pid: int, addresses: Iterable[str], nonce: bytes) -> Echo:
 
 
 def _serve(echo: Echo, pid: int, lifetime: float) -> None:
-    # Open as root, since /proc may hide other users' processes. Reading fails once the process exits, even if its PID
-    # is reused.
+    # Open the pod process's stat file before dropping root, since /proc may hide other users' processes. Reading it
+    # fails once the process exits, even if its PID is reused, which tells this server to stop.
     process = os.open(f"/proc/{pid}/stat", os.O_RDONLY)
     os.chdir("/")
     os.setgroups([])

@@ -29,7 +29,7 @@ def namespace(name: str, owner: str, lifetime: int) -> dict[str, Any]:
     labels = {
         **LABELS,
         "pod-security.kubernetes.io/enforce": "restricted",
-        # A sidecar would need another image and would intercept the traffic.
+        # Disable Istio's sidecar, which would need another image and would intercept the test traffic.
         "istio-injection": "disabled",
     }
     annotations = {OWNER: owner, LIFETIME: str(lifetime)}
@@ -37,7 +37,10 @@ def namespace(name: str, owner: str, lifetime: int) -> dict[str, Any]:
 
 
 def priority_class(name: str, namespace_uid: str) -> dict[str, Any]:
-    """Return a PriorityClass that never preempts, which a pod cannot set itself, and triggers no autoscaler."""
+    """Return a PriorityClass with which the test pods neither preempt other pods nor trigger an autoscaler.
+
+    A class is needed because a pod cannot set its own preemptionPolicy.
+    """
     owner = {"apiVersion": "v1", "kind": "Namespace", "name": name, "uid": namespace_uid}
     return {
         "metadata": {"name": name, "labels": LABELS, "ownerReferences": [owner]},
@@ -70,7 +73,7 @@ def service(kind: str) -> dict[str, Any]:
 
 def daemonset(number: int, image: str, nodes: Iterable[str], priority: str) -> dict[str, Any]:
     """Return a DaemonSet that runs one pod on each of `nodes`."""
-    # A field selector takes exactly one value.
+    # Use one term for each node, because a field selector takes exactly one value.
     terms = [
         {"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}
         for node in nodes
@@ -113,7 +116,7 @@ def _workload(name: str, image: str, priority: str, placement: dict[str, Any]) -
         "tolerations": [{"operator": "Exists"}],
         "priorityClassName": priority,
         "automountServiceAccountToken": False,
-        # Deletion then does not wait for a node that has failed meanwhile.
+        # With no grace period, deleting the pod does not wait for its node, which may have failed during the test.
         "terminationGracePeriodSeconds": 0,
         "securityContext": {
             "runAsNonRoot": True,

@@ -55,7 +55,7 @@ def enter(pid: int) -> None:
     """Move the calling thread, and only it, into the network namespace of the process. Raises PodError."""
     try:
         with open(_network(pid), "rb") as namespace:
-            # os.setns exists only from Python 3.12 on.
+            # Call libc directly, because os.setns exists only from Python 3.12 on.
             if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), _CLONE_NEWNET):
                 raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
     except OSError as exc:

@@ -20,7 +20,8 @@ from .._host.files import text
 from . import clients, kinds, objects, pod
 from .api import Api, ApiError, describe
 
-# Behind a load balancer a single attempt would miss one broken backend. All attempts of a round must pass.
+# The number of attempts per round for the probes that are load-balanced, since a single attempt could miss one broken
+# backend. All attempts of a round must pass.
 _ATTEMPTS = {
     kinds.SERVICE: 12,
     kinds.API: 12,
@@ -31,8 +32,8 @@ _ATTEMPTS = {
     kinds.HOST_TO_SERVICE: 3,
 }
 _THREADS = 64
-# The timeouts of the rounds that always run; later rounds keep the last one. The first is short because a connection
-# that starts before kube-proxy has programmed a new Service never recovers.
+# The timeouts of the first three rounds, which a failing probe always gets. Any further rounds use the last value. The
+# first is short, because a connection that starts before kube-proxy has programmed a new Service never succeeds.
 _TIMEOUTS = (1.0, 2.0, 5.0)
 
 Probe = Mapping[str, Any]
@@ -111,7 +112,10 @@ class Node:
 def run(
     probes: Sequence[Probe], attempt: Callable[[Probe, float], str | None], patience: float
 ) -> list[dict[str, Any]]:
-    """Return each probe's last round, in order: the number of attempts and of failures, and one error."""
+    """Run the probes, and repeat the failed ones in rounds for up to `patience` seconds.
+
+    Return the outcome of each probe's last round, in order: the numbers of attempts and of failures, and one error.
+    """
     results: list[dict[str, Any]] = [{} for _probe in probes]
     pending = dict(enumerate(probes))
     deadline = time.monotonic() + patience
@@ -119,7 +123,8 @@ def run(
     # Two pools, because a thread that has entered the pod's network stays there.
     with ThreadPoolExecutor(_THREADS) as on_host, ThreadPoolExecutor(_THREADS) as in_pod:
         while pending and (rounds < len(_TIMEOUTS) or time.monotonic() < deadline):
-            # Growing pauses: many rounds would let an intermittent fault pass by luck.
+            # Pause longer after each round, to limit the number of rounds: with many, an intermittent fault would pass
+            # by luck.
             time.sleep(max(0.0, min((2**rounds - 1) / 4, deadline - time.monotonic())))
             timeout = _TIMEOUTS[min(rounds, len(_TIMEOUTS) - 1)]
             started = {

@@ -21,10 +21,12 @@ from .api import Api, is_policy, one_line
 _CACHE_LAG = re.compile(
     r'serviceaccount "default" not found|no PriorityClass with name|status unknown for quota'
 )
-# Decisions of admission control and of the scheduler do not change by waiting.
+# The states that admission control or the scheduler has decided. Waiting does not change them, so they are final after
+# _DECIDED_SECONDS.
 _DECIDED = (states.REJECTED, states.SKIPPED)
 _DECIDED_SECONDS = 5.0
-# Extra waiting time if no error is reported, and per pod, since controllers send 20 requests a second.
+# Extra time to wait: _SILENT_SECONDS for a pod that reports no error, plus _SECONDS_PER_POD for each pod, because
+# controllers send only 20 API requests a second.
 _SILENT_SECONDS, _SECONDS_PER_POD = 40.0, 0.2
 
 
@@ -76,7 +78,8 @@ def describe(
         if node in by_node:
             found[node] = _of_pod(by_node[node], about.get(by_node[node]["metadata"]["name"], ""))
         elif node in on_node:
-            # The DaemonSet controller has already deleted the pod that the kubelet rejected.
+            # The kubelet rejected this node's pod, and the DaemonSet controller has already deleted it, so take the
+            # reason from the Event.
             found[node] = _rejected_by_kubelet(on_node[node])
         else:
             found[node] = stuck(
@@ -127,10 +130,11 @@ def _of_pod(pod: Any, warning: str) -> dict[str, Any]:
             "ips": [each["ip"] for each in status["podIPs"]],
         }
     detail = state.get("waiting") or state.get("terminated") or {}
-    # The test pulls nothing itself: only admission control, such as AlwaysPullImages, causes a pull.
+    # The test pods have imagePullPolicy Never, so a pull error means that admission control, such as AlwaysPullImages,
+    # changed it. That is not a fault of the cluster, so skip the node.
     if detail.get("reason") in PULL_STATES:
         return stuck(states.SKIPPED, f"{detail['reason']}: {detail.get('message', '')}")
     crashed = container.get("lastState", {}).get("terminated", {}).get("message")
     reason = crashed or detail.get("message") or warning
-    # Sandbox ids would push the cause out of the message.
+    # Remove the 64-character sandbox IDs, or the cause would be cut off when the message is truncated.
     return stuck(states.NOT_STARTED, re.sub(r' ?"?[0-9a-f]{64}"?', "", reason))

@@ -12,11 +12,11 @@ from __future__ import annotations
 RUNNING = "running"
 # The test was switched off, or the run is in check mode.
 DISABLED = "disabled"
-# Not a fault of the cluster: the whole test, or this node's part of it, could not run.
+# The test could not run, but the cluster is not at fault. REJECTED applies to the whole test, and SKIPPED to one node.
 REJECTED, SKIPPED = "rejected", "skipped"
-# Faults, by component: API server, controller manager, scheduler, node.
+# The cluster is at fault. In order, these point to the API server, the controller manager, the scheduler and the node.
 API_FAILED, NOT_CREATED, NOT_SCHEDULED, NOT_STARTED = (
     "api_failed", "not_created", "not_scheduled", "not_started",
 )  # fmt: skip
-# The test's own task failed on the host.
+# The Ansible task that runs the test failed on the host.
 INTERRUPTED = "interrupted"

@@ -33,7 +33,8 @@ def _crictl(request: Request) -> str:
 
 def _create(request: Request) -> dict[str, Any]:
     hosts = dict(request["hosts"])
-    # The reference host is outside --limit, so no earlier task has looked up its pause image.
+    # With --limit, a "reference" host outside the limit gets a test pod too. No earlier task has looked up its pause
+    # image, so do that here.
     if reference := request["reference"]:
         hosts[reference] = {**hosts[reference], "image": pause_image(_crictl(request), 10.0)}
     return lifecycle.create(Api(request["kube_config_dir"]), {**request, "hosts": hosts})
