@@ -15,10 +15,11 @@ from typing import Any
 from _cluster import Cluster, LabCluster
 from _kubernetes import apply, assert_rolled_out, kubectl, web
 
-# The longest accepted outage while etcd restarts. If the leader restarts, the others wait five seconds to elect one.
+# The longest accepted outage, in seconds, while etcd members restart. If the leader restarts, the other members wait
+# five seconds before they elect a new one.
 MOST_SECONDS = 60
 _ANSWERED = "/run/k8n-answered"
-# The log directory, at the same path in the polling pod and on its host.
+# The directory in which the polling pod logs each request. It has the same path in the pod and on the pod's host.
 _ASKED = "/run/k8n-service"
 
 
@@ -33,7 +34,10 @@ def api(addresses: Sequence[str]) -> str:
 
 @contextmanager
 def outages(cluster: Cluster, host: str, command: str) -> Iterator[list[float]]:
-    """Run a command on a host twice a second. After the block, the list holds each outage's length in seconds."""
+    """Run a shell command on a host twice a second during the block, and yield a list of outages.
+
+    An outage is a period in which the command fails. The list gets their lengths in seconds when the block ends.
+    """
     note = f"echo $began $(date +%s.%N) $code >> {_ANSWERED}"
     loop = f"while sleep 0.5; do began=$(date +%s.%N); {command}; code=$?; {note}; done"
     cluster.said(
@@ -93,8 +97,9 @@ def _workload(image: str) -> list[dict[str, Any]]:
             {
                 **container,
                 "readinessProbe": {"httpGet": {"path": "/", "port": 8080}, "periodSeconds": 2},
-                # Keep serving until every node has removed the endpoint, then stop haproxy. As PID 1 it ignores
-                # SIGTERM, so Kubespray's drain would wait five minutes.
+                # On termination, keep serving until every node has removed the pod's endpoint, then stop haproxy with
+                # SIGUSR1. haproxy runs as PID 1 and so ignores SIGTERM, which would make Kubespray's drain wait five
+                # minutes.
                 "lifecycle": {
                     "preStop": {"exec": {"command": ["sh", "-c", "sleep 10 && kill -USR1 1"]}}
                 },

@@ -18,7 +18,8 @@ from pathlib import Path
 from _cluster import LabCluster
 from _lab import podman
 
-# By default systemd waits 90 s for containers that ignore SIGTERM. /run is empty after the reboot.
+# A command that speeds up the next shutdown: by default, systemd waits 90 s for containers that ignore SIGTERM. The
+# setting is written to /run, so it is gone after the reboot.
 QUICK_SHUTDOWN = (
     "sudo mkdir -p /run/systemd/system.conf.d && printf '[Manager]\\nDefaultTimeoutStopSec=10s\\n' "
     "| sudo tee /run/systemd/system.conf.d/e2e.conf && sudo systemctl daemon-reload"
@@ -44,7 +45,10 @@ def repeated(action: Callable[[], object]) -> Iterator[list[object]]:
 
 
 class Firmware:
-    """Restarts lab hosts that rebooted, since a container exits on reboot. The host `broken` stays down."""
+    """Simulates firmware by powering rebooted lab hosts back on.
+
+    A lab host is a container, which just exits on reboot. The host named by `broken` is left powered off.
+    """
 
     def __init__(self, cluster: LabCluster, broken: str) -> None:
         self.cluster, self.broken = cluster, broken
@@ -59,7 +63,8 @@ class Firmware:
         for host in self.cluster.hosts:
             if host != self.broken and not self.inits[host].exists():
                 podman("wait", f"k8n-{self.cluster.name}-{host}")
-                # Removes the old network link if it lingers, then fails because the container has exited.
+                # Call `lab off` only to remove the host's old network link. The command then fails because the
+                # container has already exited, so ignore the error.
                 with contextlib.suppress(subprocess.CalledProcessError):
                     self.cluster.lab("off", host)
                 subprocess.run(

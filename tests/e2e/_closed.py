@@ -72,8 +72,9 @@ def cluster_of(
     made: LabCluster,
     inventory: Mapping[str, object],
 ) -> LabCluster:
-    """Like cluster(), but install the Kubespray tag or branch `release` and build a mirror for it."""
-    # Each release takes half a gigabyte, and pytest would keep the last three runs.
+    """Like cluster(), but for the Kubespray tag or branch `release`: install it, and build a mirror for it."""
+    # Delete the installed Kubespray afterwards: it takes half a gigabyte, and pytest keeps the directories of its last
+    # three runs.
     stack.callback(shutil.rmtree, made.directory / ".k8n" / "controller", ignore_errors=True)
     stands_in = _next.stands_in(release)
     if stands_in:
@@ -87,10 +88,10 @@ def cluster_of(
 
 
 def _source(kubespray: Path, folder: Path) -> dict[str, str]:
-    """Return the init variables that locate Kubespray's sample inventory.
+    """Return the variables that tell k8n.cluster.init where to find Kubespray's sample inventory.
 
-    The installed collection has no sample. If Kubespray's repository is missing too, build a fake checkout from the
-    installed collection, with an empty sample.
+    The sample is only in Kubespray's git repository, not in the installed collection. If that repository is missing,
+    build a fake checkout from the installed collection, with an empty sample.
     """
     if REPOSITORY.is_dir():
         return {"k8n_kubespray_source": str(REPOSITORY)}

@@ -26,31 +26,34 @@ import yaml
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 LAB = [sys.executable, str(ROOT / "tests" / "lab" / "lab.py")]
-# The callback that records task results. tests/integration/test_gates.py uses it too.
+# The directory of the callback plugin that records task results. tests/integration/test_gates.py uses it too.
 RECORDER = ROOT / "tests" / "integration" / "gates"
 DEPLOY = ("ansible-playbook", "site.yml", "-b")
-# Also creates the cluster directory if it is missing, and needs no -b.
+# Unlike DEPLOY, this command creates the cluster directory if it is missing, and needs no -b.
 UP = ("ansible-playbook", "k8n.cluster.up")
 VERIFY = ("ansible-playbook", "k8n.cluster.verify", "-b")
 PLAN = ("ansible-playbook", "k8n.cluster.plan", "-b")
 APPLY = ("ansible-playbook", "k8n.cluster.apply", "-b")
-# The confirmation that a plan needs if it resets a host.
+# The extra arguments that confirm a plan which resets a host, by giving the cluster's name.
 NAMED = ("-e", "k8n_reset=cluster.local")
 SNAPSHOT = ("ansible-playbook", "k8n.cluster.snapshot", "-b")
 KUBESPRAY = ("ansible-playbook", "k8n.cluster.kubespray", "-b")
 ADOPT = ("ansible-playbook", "k8n.cluster.adopt", "-b")
-# ip_list `vars` for tests that are not about downloads. The kubelet pulls the images itself, which skips 26 tasks per
-# image and saves 15 to 50 s per run of cluster.yml.
+# A value for the inventory option `vars` that turns off Kubespray's image downloads, for tests that are not about them.
+# The kubelet then pulls the images itself, which skips 26 tasks per image and saves 15 to 50 s per run of cluster.yml.
 NO_DOWNLOADS = {"all": {"download_container": False}}
-# Timeout in seconds. The longest run takes ten minutes on two idle cores.
+# The timeout for one playbook run, in seconds. The longest run takes ten minutes on two idle cores.
 RUN_AT_MOST = 3600
-# The exit status of a killed run: local, or over SSH.
+# The exit statuses of a killed playbook run: -SIGKILL if it ran locally, and 255 if it ran over SSH.
 KILLED = (-signal.SIGKILL, 255)
 
 
 @dataclass(frozen=True)
 class Result:
-    """The result of one task on one host. `state` is passes, not_run, fails or unreachable; `at` is Unix time."""
+    """The result of one task on one host.
+
+    `state` is "passes", "not_run", "fails" or "unreachable". `at` is the Unix time of the result.
+    """
 
     play: str
     at: float
@@ -75,7 +78,7 @@ class Ran:
     seconds: float
 
     def stopped_at(self) -> set[tuple[str, str]]:
-        """Return (host, task) for each failure of the last task that failed."""
+        """Return a (host, task name) pair for each host on which the run's last failing task failed."""
         failed = [result for result in self.results if result.state == "fails"]
         return {(each.host, each.task) for each in failed if each.place == failed[-1].place}
 
@@ -95,7 +98,7 @@ class Cluster:
         """`ssh` holds the ssh options for logging in to the hosts."""
         self.folder, self.ssh = folder, ssh
         self.hosts = _named(addresses)
-        # Also includes hosts that were removed from the inventory.
+        # Unlike self.hosts, this mapping keeps the hosts that a test removes from the inventory.
         self._known = _named(addresses)
         self.directory = folder / "cluster"
         self._runs = 0
@@ -180,7 +183,7 @@ class Cluster:
 
     @property
     def is_deployed(self) -> bool:
-        """True if the state file exists, which a successful deployment writes."""
+        """True if the cluster's state file exists. A successful deployment writes that file."""
         return self._record.is_file()
 
     def recorded(self) -> dict[str, Any]:
@@ -208,9 +211,9 @@ class Cluster:
         return self._groups
 
     def run(self, *argv: str, cwd: Path | None = None, watch: Watch | None = None) -> Ran:
-        """Run a command as a user would, and record its task results.
+        """Run a command as a user would, and record its Ansible task results.
 
-        If `watch` is given, its action runs once, at the first result that matches its pattern.
+        If `watch` is given, `watch.action` is called once, at the first task result that matches `watch.what`.
         """
         record = self.folder / f"run-{self._runs + 1}.jsonl"
         record.write_text("")
@@ -251,7 +254,7 @@ class Cluster:
         return Ran(process.wait(), self.outputs[-1], results, time.monotonic() - began)
 
     def _ansible(self, process, _record):
-        """Return the leader of the run's process group."""
+        """Return the process that leads ansible-playbook's process group. For a local run, that is `process` itself."""
         return process
 
     def state_file(self, name):
@@ -266,11 +269,12 @@ class Cluster:
                 path.write_text(yaml.safe_dump({name: value}), encoding="utf-8")
 
     def paste(self, line: str) -> Ran:
-        """Run a command that the product printed, as if pasted into a shell."""
+        """Run a command line that a playbook printed, as if the user had pasted it into a shell."""
         return self.run("sh", "-c", line)
 
     def _environment(self, record: Path) -> dict[str, str]:
-        # SSH control sockets need a short path. Keep it per cluster, because the next one may reuse the addresses.
+        # SSH control sockets need a short path. Each cluster gets its own socket directory, because a later cluster may
+        # reuse the same addresses.
         sockets = self.folder / "cp"
         sockets.mkdir(exist_ok=True)
         return {
@@ -284,11 +288,12 @@ class Cluster:
 
 
 class LabCluster(Cluster):
-    """A cluster on lab hosts."""
+    """A cluster whose hosts are containers that tests/lab/lab.py manages."""
 
     def __init__(self, folder: Path, name: str, addresses: Sequence[str]) -> None:
         self.name, self.spec = name, folder / "lab.yml"
-        # The image for the tests' own pods, and the component versions. Set by the code that starts the mirror.
+        # The container image for test pods, and the version of each component. Both are set when the download mirror
+        # is started.
         self.image = ""
         self.versions: dict[str, str] = {}
         self.power_losses = 0
@@ -304,7 +309,7 @@ class LabCluster(Cluster):
 
     @property
     def gateway(self) -> str:
-        """The address of this machine in the first host's network."""
+        """The IP address of the machine that runs the tests, in the subnet of the cluster's first host."""
         return next(iter(self._known.values())).rsplit(".", 1)[0] + ".1"
 
     def lab(self, *arguments: str) -> None:
@@ -321,10 +326,13 @@ class LabCluster(Cluster):
         self.spec.write_text(yaml.safe_dump(spec), encoding="utf-8")
 
     def off(self, host: str) -> None:
-        """Cut a host's power and close this machine's connections to it, which ssh would keep for a minute."""
+        """Cut a host's power, and close the test machine's TCP connections to the host.
+
+        Otherwise ssh would keep using the dead connections for a minute.
+        """
         self.power_losses += 1
         self.lab("off", host)
-        # If the kernel cannot destroy sockets, ssh just waits for its timeout.
+        # Ignore a failure of `ss -K`: if the kernel cannot destroy sockets, ssh just waits for its timeout.
         subprocess.run(["ss", "-K", "dst", self._known[host]], capture_output=True, check=False)
 
     def on(self, host):
@@ -362,7 +370,7 @@ def titles(cluster: Cluster) -> list[str]:
 
 
 def apply_until(cluster: Cluster, what: str, *options: str) -> None:
-    """Start apply, and kill it once a result matches this regular expression."""
+    """Start the apply playbook, and kill it once a task result matches the regular expression `what`."""
     ran = cluster.run(*APPLY, *options, watch=Watch(what, kill))
     assert ran.code in KILLED, ran.output[-5000:]
 
@@ -404,7 +412,7 @@ def assert_hosts(cluster: Cluster) -> None:
     for host, address in cluster.hosts.items():
         assert cluster.said(host, "hostname") == host
         assert cluster.said(host, f"getent hosts {host}").split()[0] == address
-        # The timeout catches a sudo that waits 20 s for a name server.
+        # The timeout makes this fail if sudo is slow, as it is when it waits 20 s for a name server.
         assert cluster.said(host, "timeout 10 sudo -k -n id -u") == "0"
         assert cluster.said(host, "systemctl is-active containerd") == "active"
         version = cluster.said(host, "sudo /usr/local/bin/ctr version")

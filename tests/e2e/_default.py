@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The default cluster: a user with a sudo password runs the README's commands on the only control plane host."""
+"""The "default cluster", which is set up with the README's commands.
+
+A user with a sudo password runs those commands on the cluster's only control plane host.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +36,8 @@ FIRST, SECOND, THIRD, SPARE = (f"node-{each.replace('.', '-')}" for each in ADDR
 RELEASE = "v2.31.0"
 PASSWORD = "sudo-password-of-the-operator"
 HOME = "/home/server"
-# The lab overrides each of these variables only because it cannot build the component listed with it.
+# Maps a Kubespray variable to the component that its default value needs. The tests override the variable only because
+# they cannot build that component.
 NEEDS = {
     "kube_network_plugin": "calico/node",
     "image_command_tool": "containerd/nerdctl",
@@ -41,7 +45,7 @@ NEEDS = {
     "enable_nodelocaldns": "dns/k8s-dns-node-cache",
 }
 NOT_FORCED = ("force_etcd_cert_refresh", "upstream_dns_servers")
-# What the lab adds to the README's command, because it has no internet access and no terminal.
+# Extra arguments for the README's `up` command, needed because the test hosts have no internet access and no terminal.
 OFFLINE = (
     f"-e kubespray_version={HOME}/kubespray -e controller_wheelhouse={HOME}/wheels "
     "-e k8n_trust_host_keys=true"
@@ -49,7 +53,7 @@ OFFLINE = (
 
 
 class DefaultCluster(LabCluster):
-    """A cluster with three etcd members and a spare host. FIRST is also the control node."""
+    """A cluster with three etcd members and a spare host. Ansible runs on the cluster's host FIRST."""
 
     def __init__(self, folder, place, newest_place):
         super().__init__(folder, folder.name, ADDRESSES)
@@ -59,7 +63,10 @@ class DefaultCluster(LabCluster):
         self.has_nodelocaldns = _supplied.read().has(NEEDS["enable_nodelocaldns"])
 
     def attach(self):
-        """Locate the control node's files under /proc. The path changes whenever the container boots."""
+        """Set self.home and self.directory to the control node's files, as seen through /proc/PID/root.
+
+        Call this after every boot of the control node's container, because its PID changes.
+        """
         pid = _lab.podman("inspect", "-f", "{{.State.Pid}}", f"k8n-{self.name}-{FIRST}")
         self.home = Path(f"/proc/{pid}/root{HOME}")
         self.directory = self.home / "prod"
@@ -82,13 +89,17 @@ class DefaultCluster(LabCluster):
             )
             if host == SECOND:
                 _resolved.enable(self, host)
-        # With the default password hash, every task would use more of the CPU that all hosts share.
+        # Use a SHA-512 password hash. The default hash costs more CPU time in every task's sudo, and all hosts share
+        # the same CPUs.
         self.said(
             host, f"echo server:{PASSWORD} | chpasswd -c SHA512 && rm /etc/sudoers.d/90-server"
         )
 
     def shell(self, line, watch=None):
-        """Run a line in the operator's home directory. Without a terminal, -K reads standard input."""
+        """Run a shell command line in the SSH user's home directory on the control node.
+
+        There is no terminal, so `ansible-playbook -K` reads the sudo password from standard input.
+        """
         record = self.home / f".recorder/{uuid.uuid4().hex}.jsonl"
         record.parent.mkdir(exist_ok=True)
         shutil.copy(RECORDER / "record.py", record.parent)
@@ -105,7 +116,10 @@ class DefaultCluster(LabCluster):
         return ran
 
     def _ansible(self, _process, record):
-        """Find the run's process on the control node, which is a container and can be signalled from here."""
+        """Find the ansible-playbook process that writes the file `record`, so that a test can signal it.
+
+        The control node is a container, so its processes are visible in the test machine's /proc.
+        """
         found = []
         for path in Path("/proc").glob("[0-9]*/environ"):
             with suppress(OSError):
@@ -115,7 +129,7 @@ class DefaultCluster(LabCluster):
         return SimpleNamespace(pid=min(found)[1], send_signal=partial(os.kill, min(found)[1]))
 
     def paste(self, line, watch=None):
-        """Run a line in the activated cluster directory."""
+        """Run a shell command line in the cluster directory, after sourcing the directory's `activate` script."""
         return self.shell(f"cd prod && . ./activate && {line}", watch)
 
     def run(self, *argv, watch=None):
@@ -123,13 +137,16 @@ class DefaultCluster(LabCluster):
         return self.paste(shlex.join(["exec", *argv, *(["-K"] if asks else [])]), watch)
 
     def unpack(self, command, directory):
-        """Run `command` locally, and unpack the tar archive that it prints on the control node as the operator."""
+        """Run `command` locally, and extract the tar archive that it prints into `directory` on the control node."""
         archive = subprocess.check_output(command, cwd=ROOT)
         remote = f"mkdir -p {directory} && tar -x -C {directory}"
         subprocess.run(["ssh", *self.ssh, FIRST, remote], input=archive, check=True)
 
     def install_collection(self):
-        """Install the working tree, also into a cluster directory that has its own copy."""
+        """Install this collection from the git working tree on the control node.
+
+        If the cluster directory has its own copy of the collection, update that copy too.
+        """
         files = "git ls-files -co --exclude-standard . :!tests | tar -c --ignore-failed-read -T -"
         well(self.shell("rm -rf k8n-cluster"))
         self.unpack(["sh", "-c", files], "k8n-cluster")
@@ -159,7 +176,7 @@ class DefaultCluster(LabCluster):
         self.unpack(["tar", "-c", "-C", wheels, "."], "wheels")
 
     def set_up_control_node(self):
-        """Install as the README describes, but offline, from wheels and a Kubespray directory."""
+        """Install Ansible and this collection on the control node as the README describes, but from local files."""
         self.attach()
         self._supply(RELEASE)
         self.unpack(["tar", "-c", "-C", self.state, "id_ed25519"], ".ssh")
@@ -168,7 +185,7 @@ class DefaultCluster(LabCluster):
         self.install_collection()
 
     def configure(self, place, extra=""):
-        """Write the group_vars for the lab's mirror and kernel, plus the test's own in `extra`."""
+        """Write group_vars for the download mirror `place` and the lab kernel, plus the YAML text `extra`."""
         variables = self.folder / "variables"
         variables.mkdir(exist_ok=True)
         for name, text in {**place.group_vars(self.gateway), "z-test.yml": extra}.items():
@@ -185,7 +202,7 @@ class DefaultCluster(LabCluster):
         )
 
     def create(self):
-        """Boot new hosts, and install the collection on the first."""
+        """Boot new hosts, and install this collection on the host FIRST, which is the control node."""
         self.lab("up")
         for host in (FIRST, SECOND, THIRD, SPARE):
             self.set_up_host(host)
@@ -193,29 +210,36 @@ class DefaultCluster(LabCluster):
         self.hosts = dict(zip((FIRST, SECOND, THIRD), ADDRESSES))
 
     def resume(self):
-        """Continue on deployed hosts, with the current working tree."""
+        """Take over hosts that are already deployed, and update the collection on them from the git working tree."""
         self.attach()
         self.install_collection()
         self.hosts = {each["name"]: each["address"] for each in self.recorded()["hosts"]}
 
     def on(self, host):
-        """Power on the host, and reset the control node's stale connections to it, as a real host would."""
+        """Power on the host, and close the control node's stale SSH connections to it.
+
+        A real host would reset those connections after its boot.
+        """
         super().on(host)
         self.attach()
         self.on_host(FIRST, f"ss -K dst {self._known[host]} dport 22")
 
     def reinstall(self, host):
         super().reinstall(host)
-        # Skip the minute that ssh takes to give up on a host that does not respond.
+        # Kill the control node's ssh processes, which would otherwise take a minute to notice that their host is gone.
         self.on_host(FIRST, "pkill -x ssh")
         self.set_up_host(host)
 
 
 def described(say, kubernetes=""):
-    """Return the cluster object without booting its hosts. `kubernetes` is an older version to start with."""
+    """Return a DefaultCluster without booting its hosts.
+
+    If `kubernetes` is set, the cluster starts on that older Kubernetes version.
+    """
     supplied = _supplied.read()
     available = [variable for variable, name in NEEDS.items() if supplied.has(name)]
-    # Each Kubernetes version has its own directory of files, which only a mirror's URL can select.
+    # An older Kubernetes version needs the mirror settings: its files are in a separate directory, which only the
+    # mirror's URL can select. Otherwise keep Kubespray's default, and use the mock public servers.
     mirror = [] if kubernetes else ["containerd_registries_mirrors"]
     place = replace(
         _place.make(say, defaults=[*NOT_FORCED, *available, *mirror]), is_public=not kubernetes

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Recover a cluster with only the commands that the product prints."""
+"""Helpers that recover a cluster by running only the commands that the playbooks print."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ _ROUNDS = 6
 
 
 def carry_out(cluster, line):
-    """Run a printed command, add the confirmations that it asks for, and apply its plan. Return the last run."""
+    """Run a printed command as a user would, and return the last playbook run that this leads to.
+
+    If the command asks for a confirmation option, run it again with that option. If it prints a plan, apply the plan.
+    """
     ran = cluster.paste(line)
     asked = re.search(r"add: (-e k8n_(?:confirm|reset|restore_cluster)=[\w.,]+)", ran.output)
     if ran.code and asked and asked[1] not in line:
@@ -25,13 +28,13 @@ def carry_out(cluster, line):
 
 
 def steps(cluster, *options):
-    """Run plan and return each step as a tuple of its kind and its hosts."""
+    """Run the plan playbook, and return each planned step as a tuple such as ("join", "node2")."""
     well(cluster.run(*PLAN, *options))
     return [(step["what"], *step["hosts"]) for step in cluster.state_file("plan.json")["steps"]]
 
 
 def refusals(cluster, *options):
-    """Run plan, assert that it is refused, and return the reasons."""
+    """Run the plan playbook, assert that it refuses to make a plan, and return its reasons."""
     (cluster.directory / ".k8n/plan-result.json").unlink(missing_ok=True)
     ran = cluster.run(*PLAN, *options)
     assert ran.code == 2, ran.output[-5000:]
@@ -39,7 +42,7 @@ def refusals(cluster, *options):
 
 
 def change(cluster, **variables):
-    """Set Kubespray variables, plan and apply. Returns the last step and the run of apply."""
+    """Set Kubespray variables, then run plan and apply. Return the plan's last step and the result of apply."""
     cluster.set_variables(**variables)
     assert steps(cluster)
     step = cluster.state_file("plan.json")["steps"][-1]
@@ -54,7 +57,7 @@ def resume_command(output):
 
 
 def accept_host_keys(cluster, ran):
-    """Run the fix for changed SSH host keys, if `ran` printed one. Return True if it did."""
+    """If the output of `ran` has commands that accept changed SSH host keys, run them and return True."""
     lines = [each.line for each in printed(ran.output) if each.purpose == "In a cluster directory"]
     if lines:
         well(cluster.paste("; ".join(lines)))
@@ -62,13 +65,16 @@ def accept_host_keys(cluster, ran):
 
 
 def wait_for_pods(cluster, ran):
-    """Run the command that waits for starting pods, if `ran` printed one. Return that run, or None."""
+    """If the output of `ran` has a command that waits for starting pods, run it and return its result, else None."""
     line = next((each.line for each in printed(ran.output) if each.purpose == "To wait for it"), "")
     return cluster.paste(line) if line else None
 
 
 def follow_advice(cluster, *options):
-    """Follow verify's advice until it passes. Return the playbook name and the last run of each action."""
+    """Run verify and the recovery commands that it prints, until verify passes.
+
+    Return a (playbook name, last run) pair for each recovery command.
+    """
     done = []
     for _round in range(_ROUNDS):
         ran = cluster.run(*VERIFY, *options)

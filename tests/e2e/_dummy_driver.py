@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import shlex
 
-# node-cache accepts any link of this name, and deletes it when it stops.
+# A systemd unit that keeps a bridge named nodelocaldns in place of the dummy link. nodelocaldns accepts any link of
+# that name, but deletes it when it stops, so the unit keeps recreating it.
 UNIT = """[Unit]
 Description=Keep a bridge in place of the dummy link of nodelocaldns
 PartOf=kubelet.service
@@ -18,7 +19,8 @@ StandardError=null
 [Install]
 WantedBy=kubelet.service
 """
-# Ansible's modprobe module fails without /proc/modules, where no file can be mounted.
+# Python startup code that redirects reads of /proc/modules to /dev/null. Ansible's modprobe module fails if that file
+# is missing, and no file can be mounted at that path.
 EMPTY_PROC_MODULES = (
     "import builtins; builtins.open = lambda file, *args, _open=open, **options: "
     "_open('/dev/null' if file == '/proc/modules' else file, *args, **options)"

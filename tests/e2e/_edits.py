@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Five manual edits (four files and the Corefile), chosen by a model that did not know the design."""
+"""Five manual edits of a deployed cluster: four files on a host, and CoreDNS's Corefile.
+
+A language model chose the edits without knowing how this collection detects them.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,7 @@ import re
 from _kubernetes import KUBECTL, kubectl, settles
 
 _MANIFESTS = "/etc/kubernetes/manifests"
-# For each path: a sed script, and the text that it writes.
+# Maps each file to a sed script and to the new text, which replaces the {} in the script.
 _FILES = {
     "/etc/kubernetes/kubelet-config.yaml": ("s/^maxPods: .*/{}/", "maxPods: 150"),
     f"{_MANIFESTS}/kube-apiserver.yaml": (
@@ -29,7 +32,7 @@ _COREFILE, _RECORD = "-n kube-system get configmap coredns", "192.0.2.10 git.cor
 
 
 def make(cluster, host, files):
-    """Make the edits on a control plane host, and wait until its static pods use them."""
+    """Edit `files` on a control plane host and edit the Corefile, then wait until the static pods use the edits."""
     hosts = rf"s/^\( *\)prometheus :9153$/&\n\1hosts {{\n\1  {_RECORD}\n\1  fallthrough\n\1}}/"
     kubectl(cluster, f"{_COREFILE} -o yaml | sed '{hosts}' | {KUBECTL} replace -f -")
     for path, (script, line) in files.items():

@@ -31,24 +31,27 @@ HERE = Path(__file__).resolve().parent / "faults"
 CLUSTER = "(cluster)"
 VERIFY = (
     "ansible-playbook", "k8n.cluster.verify", "-b", "-v", "-e", "k8n_report_dir=reports",
-    # Some faults change a setting on the host. verify must report the effect, not the drift.
+    # Turn off verify's drift and snapshot checks. Some faults change a setting on a host, and verify must report the
+    # effect of the change, not just that a setting has changed.
     "-e", '{"k8n_checks": {"host_changed": "off", "snapshot_missing": "off", "snapshot_cannot_rebuild": "off"}}',
 )  # fmt: skip
-# A directory in which to save each host's probe result, as input for test_verify_recorded.py.
+# An optional directory in which to save the data that verify collects from each host. test_verify_recorded.py replays
+# that data.
 KEEP = os.environ.get("K8N_KEEP_PROBES")
 _PROBED = re.compile(r"^ok: \[(.+?)\] => (\{.*\})$", re.MULTILINE)
 # Seconds for the cluster to become healthy after a fix. Kubelets and controllers sync every few seconds, and killed
 # containers restart with a growing back-off.
 HEALTHY_WITHIN = 240
 FOUND_WITHIN = 60
-# Undoing a fault may need a component, such as the API server, that is still recovering.
+# Seconds to keep trying to undo a fault. The undo may need a component, such as the API server, that is still
+# recovering.
 UNDONE_WITHIN = 90
 # Seconds that verify itself waits for recovering components, which is faster than running verify again.
 SETTLES_WITHIN = 30
-# The maximum number of fix rounds. One fix may uncover the next problem, such as a node whose pods are outside its
-# CIDR.
+# The maximum number of times to apply verify's fixes and run verify again. One fix may uncover the next problem, such
+# as a node whose pods are outside its CIDR.
 CURES = 3
-# A `# then: FILE` line in a script includes that shared file.
+# Matches a `# then: FILE` line in a fault script, which includes the shared script FILE.
 _THEN = re.compile(r"^# then: (\S+)\n", re.MULTILINE)
 _HEADER = re.compile(r"^# (\w+): (.+)$", re.MULTILINE)
 
@@ -111,7 +114,8 @@ class Broken:
 
     def __init__(self, cluster: Cluster, control_plane: str, *workers: str) -> None:
         self.cluster, self.control_plane, self.workers = cluster, control_plane, workers
-        # Whether verify has passed since the last injection, and how many seconds to wait for it to pass.
+        # `_healthy` is true if verify has passed since the last fault was injected. `_within` is the number of seconds
+        # to wait for verify to pass.
         self._healthy, self._within = False, HEALTHY_WITHIN
 
     def _host(self, fault: Fault, role: str) -> str:
@@ -143,7 +147,10 @@ class Broken:
         )
 
     def verify(self, name: str = "", wait: int = 0) -> list[Problem]:
-        """Run verify and return its findings. If K8N_KEEP_PROBES is set, save the probe results under `name`."""
+        """Run verify and return its findings.
+
+        If K8N_KEEP_PROBES is set, also save the data collected from the hosts under `name` in that directory.
+        """
         report = self.cluster.directory / "reports" / "verify.json"
         report.unlink(missing_ok=True)
         ran = self.cluster.run(*VERIFY, "-e", f"k8n_verify_wait_seconds={wait}")
@@ -160,7 +167,10 @@ class Broken:
         return found
 
     def is_whole(self, name: str = "") -> None:
-        """Wait until verify passes, unless it just has, so that one fault's leftovers do not affect the next test."""
+        """Wait until verify passes, so that the remains of one fault do not affect the next test.
+
+        Return at once if verify has already passed since the last fault was injected.
+        """
         deadline = time.monotonic() + self._within
         while not self._healthy:
             found = self.verify(name, SETTLES_WITHIN)
@@ -171,7 +181,7 @@ class Broken:
                 raise AssertionError(found)
 
     def are_found(self, faults: Sequence[Fault]) -> list[Problem]:
-        """Run verify until it reports every fault with the expected check and place, and nothing else."""
+        """Run verify until it reports each fault under the expected check id and host, and reports nothing else."""
         name = "+".join(fault.name for fault in faults)
         deadline = time.monotonic() + FOUND_WITHIN
         while not self._are_all(faults, found := self.verify(name)):
@@ -197,7 +207,7 @@ class Broken:
         return is_there and problem.check == fault.finds
 
     def cure(self, faults: Sequence[Fault], found: Sequence[Problem]) -> None:
-        """Apply every reported fix literally, until the cluster is healthy."""
+        """Run the fix commands that verify printed, exactly as printed, until the cluster is healthy."""
         own = [fault for fault in faults if fault.has("cure")]
         self._at_once(own, "cure")
         told = [each for each in found if not any(self._is_of(each, fault) for fault in own)]
@@ -218,7 +228,7 @@ class Broken:
         """Undo the faults that the test has not fixed, and remove what the fixes left behind."""
         with ThreadPoolExecutor() as pool:
             undone = [pool.submit(self._undo, fault) for fault in faults]
-        # Raise errors only now, after every undo has finished.
+        # Collect the results only after the pool has finished, so that one failed undo does not stop the others.
         for each in undone:
             each.result()
         if not self._healthy and not all(fault.has("heal") for fault in faults):
@@ -251,7 +261,7 @@ class Broken:
                 for line in lines:
                     well(self.cluster.run(*shlex.split(line)))
             else:
-                # Run the lines in one shell, as if pasted.
+                # Run all lines of the fix in one shell, as if the user had pasted them together.
                 self._root(hosts.get(host, host), _with_path("\n".join(lines)))
 
     def _settled(self, cured: Collection[tuple[str, str]]) -> list[Problem]:
@@ -265,7 +275,7 @@ class Broken:
 
 
 def _is_next(problem: Problem, cured: Collection[tuple[str, str]]) -> bool:
-    """Return True if the problem has not been fixed before and its fix is a command."""
+    """Return True if the problem is not among those already fixed, and its fix contains commands to run."""
     return (problem.place, problem.check) not in cured and bool(commands(problem.fix))
 
 

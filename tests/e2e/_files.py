@@ -16,7 +16,8 @@ from pathlib import Path
 from _programs import BuildError, Built
 from _wanted import File, Wanted
 
-# A placeholder binary that supports only `completion`. Any other call prints an explanation and fails.
+# A shell script that replaces a binary which cannot be built here. It supports only the subcommand `completion`; any
+# other call prints an explanation and fails.
 PLACEHOLDER = """\
 #!/bin/sh
 # PLACEHOLDER for {name}: it cannot be built here, one of its modules is not served.
@@ -67,7 +68,10 @@ CHECKSUMS = {
 
 
 def link(files, supplied, base, root):
-    """Serve these files from the bundle. Returns the checksum variables of those that are not official builds."""
+    """Link `files` from the user-supplied bundle into the served directory `root`.
+
+    Return Kubespray's checksum variables for the files that are not official builds.
+    """
     variables = {}
     for file in files:
         name = file.url.removeprefix(f"{base}/")
@@ -84,7 +88,7 @@ def link(files, supplied, base, root):
 
 
 def pack(wanted: Wanted, built: Mapping[str, Built], base: str, root: Path) -> dict[str, str]:
-    """Write the files that are missing, and return the Kubespray variables to override for them.
+    """Write the downloads that `root` lacks, and return the Kubespray variables that must be set to use them.
 
     `root` is the directory that is served at the URL `base`. Raises BuildError if Kubespray needs a file that cannot be
     built here.

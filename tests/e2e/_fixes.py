@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Parse the text of a fix into commands and the hosts to run them on."""
+"""Parse the fix instructions that the playbooks print into commands and the hosts to run them on."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _SECTION = re.compile(
 
 
 class Printed(NamedTuple):
-    """A printed command, with the host, user and purpose from its heading."""
+    """A command that a playbook printed, with the host, user and purpose named in the heading above the command."""
 
     line: str
     where: str
@@ -24,7 +24,10 @@ class Printed(NamedTuple):
 
 
 def printed(text: str) -> list[Printed]:
-    """Return every command in a printed fix, report or plan, except for the repetition in the run summary."""
+    """Return every command in a printed fix, report or plan.
+
+    Skip the CAUSE section of the final summary, which repeats earlier commands.
+    """
     return [
         Printed(line.strip(), where, user, purpose)
         for _indent, purpose, where, user, lines in _SECTION.findall(
@@ -35,9 +38,9 @@ def printed(text: str) -> list[Printed]:
 
 
 def written(fix: str) -> tuple[str, ...] | None:
-    """Parse a fix that saves one command's output on another host, or return None for any other fix.
+    """Parse a fix of the form "run a command on one host, save its output on another host, then run a third".
 
-    The result is the first command's host, that command, the command that saves its output, and the final command.
+    Return (first host, first command, saving command, third command), or None if the fix has another form.
     """
     if "To save that output" not in fix:
         return None
@@ -46,7 +49,10 @@ def written(fix: str) -> tuple[str, ...] | None:
 
 
 def commands(fix: str) -> list[tuple[str, str]]:
-    """Return (host, command) for each step that needs no decision, or [] if the fix starts with a diagnosis."""
+    """Return (host, command) for each command of a fix that a test can run without human judgement.
+
+    Return [] if the fix starts with a diagnostic command.
+    """
     found = printed(fix)
     if not found or found[0].purpose not in ("", "Otherwise"):
         return []

@@ -27,9 +27,10 @@ NGINX = ("nginx", "-g", "load_module /usr/lib/nginx/modules/ngx_stream_module.so
 
 @dataclass(frozen=True)
 class Content:
-    """The content of an image: the binary `program` from programs/`built`, its path, and the entrypoint.
+    """The content of a container image: one binary, its path in the image, and the entrypoint.
 
-    `built` is None if the binary is in the base image or is our own. A `bare` image has no base image.
+    `program` names the binary, and `built` the directory in programs/ that builds it. `built` is None if the binary
+    comes from the base image or from tests/e2e itself. If `bare` is true, the image has no base image.
     """
 
     built: str | None = None
@@ -43,7 +44,7 @@ def _kubernetes(name: str) -> Content:
     return Content("kubernetes", name, f"/usr/local/bin/{name}")
 
 
-# Keyed by the last component of the repository name.
+# The content of each image, keyed by the last part of its repository name, such as "kube-proxy".
 CONTENTS = {
     **{
         name: _kubernetes(name)
@@ -66,7 +67,7 @@ CONTENTS = {
         for name in ("kube-router", "metrics-server")
     },
     "registry": Content("registry", "registry", "/bin/registry", ("/bin/registry",), bare=True),
-    # The image for the tests' own pods.
+    # The image for pods that the tests themselves start. Kubespray does not use it.
     "e2e-tools": Content(),
 }
 
@@ -124,7 +125,7 @@ def push(
 
 
 def recipes(images, supplied):
-    """The programs that must be built for the images that are not supplied."""
+    """Return the directories in programs/ that must be built for the `images` that are not in `supplied`."""
     names = [name for name, tag in images if (name.split("/", 1)[1], tag) not in supplied]
     return {CONTENTS.get(name.rsplit("/", 1)[-1], Content()).built for name in names}
 

@@ -33,7 +33,10 @@ _OBJECT = re.compile(r"/v2/([\w/-]+)/(manifests|blobs)/(\w[\w.:-]*)")
 
 
 def authority(folder):
-    """Return the path of the lab's CA certificate. It is created only once, because checkpointed hosts trust it."""
+    """Return the path of the mock servers' CA certificate, creating the CA on the first call.
+
+    The CA is never recreated, because hosts that are restored from a checkpoint still trust it.
+    """
     if not (folder / "server.pem").exists():
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         names = ",".join(f"DNS:{name}" for name in NAMES)

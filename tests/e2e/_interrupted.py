@@ -19,10 +19,10 @@ from _kubernetes import assert_ready
 
 @dataclass(frozen=True)
 class Place:
-    """An interruption point: the first task result that contains the text `what`.
+    """A point at which to interrupt a deployment: the first task result that contains the text `what`.
 
-    The run is killed with SIGKILL, unless `power` names a host whose power is cut instead. `later` delays the kill by
-    that many seconds, so that it hits the next task, or a task that the first host has skipped.
+    ansible-playbook is killed with SIGKILL, unless `power` names a host whose power is cut instead. `later` delays the
+    kill by that many seconds, so that it hits the next task, or a task that the first host has skipped.
     """
 
     name: str
@@ -41,18 +41,19 @@ def interrupt(cluster: LabCluster, place: Place, command: list[str]) -> list[str
 
         ran = cluster.run(*command, watch=Watch(re.escape(place.what), stop))
         assert ran.code == -9, ran.output[-5000:]
-        # Nothing failed before the kill, so the previous interruption did no harm.
+        # Assert that no task failed before the kill, which shows that the previous interruption did no harm.
         assert {result.state for result in ran.results} <= {"passes", "not_run"}, failures(ran)
-        # A killed run prints no resume command.
+        # A killed run prints no resume command, so resume it by running the same command again.
         return command
     host = place.power
     ran = cluster.run(*command, watch=Watch(re.escape(place.what), lambda _run: cluster.off(host)))
     cluster.lab("on", host)
     assert ran.code not in (0, -9), ran.output[-5000:]
-    # A lost connection shows up as a task failure if one of Ansible's action plugins catches it.
+    # Count failed hosts as well as unreachable ones, because some action plugins report a lost connection as a task
+    # failure.
     wrong = {result.host for result in ran.results if result.state in ("unreachable", "fails")}
-    # Ansible continues with later plays after a host becomes unreachable. verify runs last, and fails on localhost to
-    # report that Kubespray did not finish.
+    # Ignore localhost: Ansible continues with later plays after a host becomes unreachable, and the final verify play
+    # then fails on localhost to report that Kubespray did not finish.
     assert wrong - {"localhost"} == {host}, failures(ran)
     assert re.search(rf"\nWHERE IT FAILED\n(  .+\n)*  {host} +(unreachable|failed) at ", ran.output)
     return command_to_go_on(ran.output)
@@ -71,7 +72,10 @@ def assert_ends_ready(cluster: LabCluster, command: list[str]) -> None:
 
 
 def _with_configuration_loaded(cluster, ran):
-    """Apply verify's fix if a kill came between Kubespray's edit of kube-proxy's ConfigMap and the pod restart."""
+    """If verify reports that kube-proxy runs with an outdated ConfigMap, apply the fix that verify prints.
+
+    This happens if the deployment was killed after Kubespray edited the ConfigMap but before it restarted the pods.
+    """
     _before, found, advice = ran.output.partition("kube-proxy (ConfigMap kube-proxy)")
     if not found:
         return ran

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The invariants that must hold after every stage of a life cycle."""
+"""Checks that must pass after every stage of a life cycle test, such as that the sample application kept its data."""
 
 from __future__ import annotations
 
@@ -20,7 +20,8 @@ from _faults import problems
 from _kubernetes import apply, items, kubectl
 
 _KEYS = "/etc/ssl/etcd/ssl/ca*.pem /etc/kubernetes/ssl/{*ca.*,sa.*,secrets_encryption.yaml}"
-# Patterns of the warnings with which the product announces each kind of loss. They exist only as text output.
+# Maps each kind of loss to a regular expression for the warning that a playbook prints before it causes that loss. The
+# warnings have no machine-readable form.
 _ANNOUNCED = {
     "volume": r"installs [^.]*{host}[^.]*\. Node objects are kept; local volumes are not restored"
     r"|Persistent volumes are not restored\. The control plane is rebuilt on [^.]*{host}",
@@ -31,9 +32,10 @@ _ANNOUNCED = {
 
 
 def remember(cluster, only=None):
-    """Save the application's state and the kubeconfig as the baseline, or update just the parts in `only`.
+    """Save the sample application's state and the kubeconfig, for comparison after later stages.
 
-    The baseline is stored in the lab's state directory, which every checkpoint includes.
+    If `only` is given, update just the entries that it names. The data is stored in the lab's state directory, which
+    every checkpoint includes.
     """
     now = {
         **_application.state(cluster),
@@ -73,7 +75,8 @@ def violations(cluster):
         **_of_cluster(cluster),
         "snapshot": _snapshot_lacks(cluster),
     }
-    # The product cannot announce a power loss, but the application must be back afterwards.
+    # Ignore downtime during a stage that cut a host's power, because no playbook can warn of that. The application must
+    # still respond after the stage.
     broken["downtime"] = [*filter(None, outages)] if cluster.power_losses == power_losses else []
     broken["service"] = _application.outage(cluster)
     host = _application.volume_host(cluster)
@@ -86,7 +89,8 @@ def violations(cluster):
 
 
 def _of_application(cluster):
-    # Reapply the manifest, as a deployment pipeline would. This must not empty the Secret.
+    # Apply the application's manifest again, as a deployment pipeline would. That must not empty the application's
+    # Secret.
     apply(cluster, _application.manifest(cluster))
     before = _baseline(cluster)
     found = {
@@ -119,7 +123,10 @@ def _of_cluster(cluster):
 
 
 def _snapshot_lacks(cluster):
-    """Return what the newest snapshot lacks. Reads the archive instead of trusting the product's own check."""
+    """Return the parts of the live cluster's state that the newest snapshot lacks.
+
+    This reads the snapshot archive directly, instead of trusting verify's snapshot check.
+    """
     with tarfile.open(max((cluster.directory / ".k8n/snapshots").glob("*.tar.gz"))) as tar:
         manifest = json.load(tar.extractfile("manifest.json"))
         recorded = json.load(tar.extractfile("cluster-directory/.k8n/deployed.json"))

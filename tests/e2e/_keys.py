@@ -13,7 +13,7 @@ from contextlib import contextmanager
 from _cluster import ETCDCTL, Cluster
 from _kubernetes import kubectl
 
-# Keys that expire on their own.
+# Prefixes of etcd keys that expire on their own, and so do not count as lost.
 _EXPIRING = (
     "/registry/events/",
     "/registry/masterleases/",
@@ -28,8 +28,11 @@ def _keys(cluster: Cluster, host: str, passing: tuple[str, ...]) -> set[str]:
 
 @contextmanager
 def all_keys_kept(cluster: Cluster, host: str, *passing: str) -> Iterator[None]:
-    """Assert that after the block every member has all keys that `host` has now, except under `passing`."""
-    # Write a key that no earlier snapshot contains.
+    """Assert that after the block, every etcd member has all keys that the member `host` had before it.
+
+    Keys with one of the prefixes in `passing` are allowed to disappear.
+    """
+    # Write a key that no existing snapshot contains, so that a recovery from an old snapshot fails the assertion.
     name = f"written-{uuid.uuid4()}"
     kubectl(cluster, f"create configmap {name}", host)
     before = _keys(cluster, host, passing)

@@ -82,9 +82,10 @@ def wait_for_restart(cluster, hosts, since):
 
 
 def has_restarted(cluster, hosts, since):
-    """Return True once the pods on `hosts` have restarted after `since` and the leader leases are renewed.
+    """Return True if the pods on `hosts` have restarted since the Unix time `since`, and leaders are elected.
 
-    After a power loss, the API shows the old pod status until the kubelet reports new containers.
+    Readiness alone proves nothing: after a power loss, the API shows the old pod status until the kubelet reports new
+    containers.
     """
     booted = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since))
 
@@ -106,7 +107,10 @@ def has_restarted(cluster, hosts, since):
 
 
 def whole(cluster: LabCluster) -> LabCluster:
-    """Return the cluster deployed: deploy it now, or delete the previous test file's pods. Disables image downloads."""
+    """Return the cluster in a deployed state, with Kubespray's image downloads turned off.
+
+    Deploy it if needed. If it is already deployed, delete the `web` pods that the previous test file left.
+    """
     cluster.sets("vars", NO_DOWNLOADS)
     if cluster.is_deployed:
         kubectl(cluster, "delete daemonset,service web --ignore-not-found --cascade=foreground")
@@ -172,7 +176,7 @@ def assert_web(cluster: LabCluster) -> None:
         from_pod = f"{pod['metadata']['name']} on {pod['spec']['nodeName']}"
         by_address = _ask(cluster, pod, [f"http://{address}:8080/" for address in node_of])
         assert by_address == list(node_of.values()), from_pod
-        # Using the name also tests the cluster DNS. Send enough requests to reach every pod.
+        # Requests to the Service's name also test the cluster DNS. Send enough of them to reach every pod.
         by_name = _ask(cluster, pod, [SERVICE] * 20 * len(pods))
         assert set(by_name) == set(node_of.values()), from_pod
 

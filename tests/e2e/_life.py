@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run the stages of a life cycle on one cluster, or any of them from a checkpoint."""
+"""Run the stages of a life cycle test in order on one cluster, or run one stage from a saved checkpoint."""
 
 from __future__ import annotations
 
@@ -22,9 +22,11 @@ from _kubernetes import wait_for_restart
 
 
 class Stage(NamedTuple):
-    """A life cycle stage. `run` takes the cluster, and may depend only on earlier stages with a checkpoint.
+    """One stage of a life cycle test. `run` is a function that takes the cluster.
 
-    After a `branch` stage, as after a failure, the next stage starts from the last checkpoint.
+    If `checkpoint` is true, the hosts' disks are saved after the stage; a stage may depend only on earlier stages of
+    that kind. If `branch` is true, the stage's changes are discarded, and the next stage starts from the last
+    checkpoint.
     """
 
     run: Callable
@@ -43,7 +45,8 @@ class Life:
         self.cluster, self._stages, self._say = cluster, stages, say
         self.servers = ExitStack()
         self._root = _place.cache() / "checkpoints" / cluster.name
-        # A rebuilt image keeps its name but invalidates older checkpoints, so the key uses the image ID.
+        # Include the ID of the host image in the checkpoint key, because a rebuilt image keeps its name but invalidates
+        # older checkpoints.
         image = _lab.podman("images", "-q", _lab.ensure_image("trixie"))
         inputs = [cluster.place.group_vars(cluster.gateway), image]
         self._key = hashlib.sha256(repr(inputs).encode()).hexdigest()[:12]
@@ -61,7 +64,7 @@ class Life:
         self._position = None if stage.branch else stage
 
     def leave(self):
-        """Return the cluster and mark its state as unknown, for a change that is not a stage."""
+        """Return the cluster for a change outside any stage, so that the next stage starts from a checkpoint."""
         self._position = None
         return self.cluster
 
@@ -72,7 +75,11 @@ class Life:
         assert not found, "\n".join(f"{name}: {why}" for name, why in found.items())
 
     def go_to(self, last):
-        """Continue on the running cluster, or return to the last checkpoint up to that stage."""
+        """Prepare the cluster for the stage that follows `last`.
+
+        Keep the running cluster if it is already at that point. Otherwise restore the latest checkpoint at or before
+        `last`.
+        """
         for stage in reversed(self._stages[: self._stages.index(last) + 1]):
             if stage == self._position:
                 return
@@ -111,7 +118,7 @@ class Life:
 
 @contextmanager
 def living(cluster, stages, say):
-    """Yield a Life, and shut down its hosts afterwards unless K8N_E2E_KEEP is set."""
+    """Yield a Life that runs `stages` on the cluster. Then shut down the hosts, unless K8N_E2E_KEEP is set."""
     life = Life(cluster, stages, say)
     try:
         with life.servers:

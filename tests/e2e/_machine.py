@@ -16,12 +16,12 @@ def variables() -> dict[str, Any]:
     """Return the Kubespray variables that work around this machine's limits; empty on a typical modern machine."""
     made: dict[str, Any] = {}
     if not Path("/sys/fs/cgroup/cgroup.controllers").exists():
-        # cgroup v1, which Kubernetes 1.35 refuses unless told otherwise.
+        # This machine has cgroup v1, which Kubernetes 1.35 rejects unless these two settings allow it.
         made["kubelet_config_extra_args"] = {"failCgroupV1": False}
         made["kubeadm_ignore_preflight_errors"] = ["SystemVerification"]
     if not _capabilities() >> CAP_SYS_RESOURCE & 1:
-        # Without CAP_SYS_RESOURCE, containerd cannot raise a limit or lower an OOM score. The lab hosts provide the
-        # imported file.
+        # Without CAP_SYS_RESOURCE, containerd cannot raise a limit or lower an OOM score. So use a low open-file limit,
+        # and import the drop-in file with restrict_oom_score_adj that the lab hosts provide.
         made["containerd_base_runtime_spec_rlimit_nofile"] = 20000
         made["containerd_extra_args"] = 'imports = ["/etc/containerd/conf.d/*.toml"]'
     return made

@@ -24,13 +24,14 @@ _HEAD = """\
 | cluster | run | day | hosts | time | tasks | changes |
 |---|---|---|---|---|---|---|
 """
-# The position that the progress callback prints without a terminal: tasks done, total tasks and elapsed time.
+# Matches the status line that the progress callback prints without a terminal: tasks done, total tasks and elapsed
+# time.
 _POSITION = re.compile(r"\d+/(?P<total>\d+)(?: \| |  )(?P<minutes>\d+):\d\d\b")
 _DONE = re.compile(r"^DONE in [\d:]+: (\d+) tasks", re.MULTILINE)
 
 
 def total_off(output: str) -> float:
-    """Return the largest relative error of the displayed task total, ignoring the first minute."""
+    """Return the largest relative error of the progress line's estimated task count, after the first minute."""
     done = _DONE.search(output)
     assert done, output[-5000:]
     totals = [
@@ -41,7 +42,10 @@ def total_off(output: str) -> float:
 
 
 def plays(ran: Ran) -> dict[str, int]:
-    """Return the seconds spent in each play. The startup of a nested Ansible run counts for its first play."""
+    """Return the seconds spent in each play.
+
+    If a task starts another ansible-playbook, that process's startup time is added to the first play it runs.
+    """
     found: dict[str, float] = {}
     for before, result in itertools.pairwise(ran.results):
         found[result.play] = found.get(result.play, 0.0) + result.at - before.at
@@ -73,7 +77,7 @@ def kept() -> list[dict[str, Any]]:
 
 
 def page() -> None:
-    """Update .cache/e2e.md from the saved measurements, keeping its entries for all other runs."""
+    """Update .cache/e2e.md with the saved measurements. Rows of runs that have no saved measurement are kept."""
     runs = kept()
     here = {_kind(run["name"], run["what"]) for run in runs}
     PAGE.parent.mkdir(parents=True, exist_ok=True)
@@ -109,7 +113,10 @@ def page() -> None:
 
 
 def _kind(name: str, what: str) -> tuple[str, str]:
-    """Return the key by which a run replaces an older one. It omits the run number, which changes with the test."""
+    """Return the key under which a new measurement replaces an older one in the report.
+
+    The key omits the number in "run 3", because that number changes whenever the test is edited.
+    """
     return name, re.sub(r"^run \d+$", "run", what)
 
 

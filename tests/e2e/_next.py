@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The first Kubespray for ansible-core 2.19, and a STAND-IN for it if the repository lacks its tag.
+"""Kubespray v2.32.0, the first release for ansible-core 2.19, and a stand-in to use if its git tag is missing.
 
 The stand-in is a temporary copy of Kubespray's master from a month before the release, with only the supported Ansible
-versions changed. Its roles were written for ansible-core 2.18, so the cluster directory needs workarounds, and etcd can
-have only one member: 2.19 cannot parse its lists of the other members' certificates.
+versions changed. Its roles were written for ansible-core 2.18, so the cluster directory needs workarounds. etcd can
+have only one member, because 2.19 cannot parse the roles' lists of the other members' certificates.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import _release
 import yaml
 
 RELEASE = "v2.32.0"
-# A commit on master that already has the version 2.32.0.
+# The commit of Kubespray's master branch that is used if the tag is missing. It already declares version 2.32.0.
 MASTER = "46dbdd3994b32640bcd806b0097f50e8fdf1d514"
 _WINDOW = (
     ("meta/runtime.yml", ">=2.18.0,<2.19.0", ">=2.19.0,<2.20.0"),
@@ -27,24 +27,25 @@ _WINDOW = (
     ("requirements.txt", "ansible==11.13.0", "ansible==12.3.0"),
 )  # fmt: skip
 _VARIABLES = {
-    # Kubespray's default is a string that looks like a list, which 2.19 does not convert.
+    # Set a real list: Kubespray's default is a string that looks like a list, which ansible-core 2.19 does not convert.
     "ssl_ca_dirs": ["/usr/share/ca-certificates"],
-    # An empty template result is None in 2.19, which the resolv.conf tasks treat as a path.
+    # Skip Kubespray's resolv.conf tasks: in ansible-core 2.19 an empty template renders as None, which they treat as a
+    # path.
     "resolvconf_mode": "none",
-    # The counter in Kubespray's openssl.conf does not increment in 2.19: every address is IP.1, and only the last is
-    # kept.
+    # Inject numbered IP lines by hand. With ansible-core 2.19 the counter in Kubespray's openssl.conf does not
+    # increment, so every address becomes IP.1 and only the last one is kept.
     "etcd_cert_alt_ips": ["::1\nIP.2 = 127.0.0.1\nIP.3 = {{ hostvars[groups.etcd[0]].main_ip }}"],
 }
 _ALLOWED = "allow_broken_conditionals = true\n"
 
 
 def stands_in(release: str) -> bool:
-    """Return True if the stand-in replaces this release."""
+    """Return True if `release` is v2.32.0 and its tag is missing, so that a copy of master must replace it."""
     return release == RELEASE and not _release.has(RELEASE) and _release.has(MASTER)
 
 
 def stand_in(folder: Path) -> Path:
-    """Create the stand-in in `folder` and return its path."""
+    """Create a copy of Kubespray's master that accepts ansible-core 2.19 in `folder`, and return its path."""
     copy = folder / "stand-in"
     copy.mkdir()
     archive = subprocess.run(
@@ -57,7 +58,7 @@ def stand_in(folder: Path) -> Path:
 
 
 def make_up_for_it(directory: Path) -> None:
-    """Add the workarounds that the stand-in needs to a cluster directory."""
+    """Add the workarounds that Kubespray's master needs on ansible-core 2.19 to a cluster directory."""
     allow_conditionals(directory / "ansible.cfg")
     path = directory / "group_vars" / "k8s_cluster" / "z-stand-in.yml"
     path.write_text(yaml.safe_dump(_VARIABLES), encoding="utf-8")

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A pytest plugin that records which tests have passed on this source, resumes a run, and lists the rest."""
+"""A pytest plugin that records which tests have passed on the current source code.
+
+With --resume it skips those tests, and at the end it lists the tests that have not passed yet.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,7 @@ def source_digest(root):
 
 
 class Record:
-    """Tracks passed tests in a JSON file that maps each test to the source digest of its last pass."""
+    """Tracks passed tests in a JSON file, which maps each test to the hash of the source code it last passed on."""
 
     def __init__(self, path, source, resume):
         self._path, self._source, self._resume = path, source, resume
@@ -39,9 +42,10 @@ class Record:
 
     @pytest.hookimpl(trylast=True)
     def pytest_collection_modifyitems(self, config, items):
-        """With --resume, deselect passed tests.
+        """With --resume, deselect the tests that have already passed.
 
-        A stage can run alone from a checkpoint. Other tests depend on each other, so their whole file runs again.
+        A test that uses the `life` fixture can run alone, from a checkpoint. Other tests depend on each other, so if
+        one of them has not passed, its whole file runs again.
         """
         self._selected = [*items]
         if self._resume:

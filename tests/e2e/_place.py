@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The offline mirror ("place"): builds and serves every file and image that Kubespray downloads.
+"""The offline mirror (class Place), which builds and serves every file and image that Kubespray downloads.
 
-Each place serves everything that was built for any release, so a cluster can be upgraded in it. Only its variables are
-specific to one release.
+A mirror serves everything that was built for any Kubespray release, so a cluster can be upgraded from it. Only the
+mirror's Kubespray variables are specific to one release.
 """
 
 from __future__ import annotations
@@ -35,9 +35,9 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 FILES_PORT = 8088
 REGISTRY_PORT = 5000
-# The image for the tests' own pods, which Kubespray does not use.
+# The repository and tag of the image for pods that the tests themselves start. Kubespray does not use it.
 TOOLS = ("registry/e2e-tools", "1")
-# Include the image of an add-on that one test enables.
+# A Kubespray setting that makes the mirror also hold the image of the registry add-on, which one test enables.
 ADDON = "registry_enabled: true"
 # Images that kubeadm needs but that Kubespray's `downloads` does not list.
 KUBEADM_IMAGES = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy")
@@ -75,7 +75,7 @@ class Place:
         return {"kubernetes": self.kubernetes, **built}
 
     def tools(self, gateway: str) -> str:
-        """Return the name of the tests' own image, for a cluster that reaches the mirror at `gateway`."""
+        """Return the full name of the image for test pods, for a cluster that reaches the mirror at `gateway`."""
         name, tag = TOOLS
         registry = "quay.io" if self.is_public else f"{gateway}:{REGISTRY_PORT}"
         return f"{registry}/{name.split('/', 1)[1]}:{tag}"
@@ -97,7 +97,10 @@ class Place:
 
 
 def name_server(gateway):
-    """Return the address of the working DNS server. The gateway itself drops queries, which some faults need."""
+    """Return the address of the lab's working DNS server, in the subnet of `gateway`.
+
+    The gateway address cannot be used: it drops DNS queries, to simulate an unresponsive name server.
+    """
     return f"{gateway.rpartition('.')[0]}.{_lab.DNS_HOST}"
 
 
@@ -114,11 +117,11 @@ def make(
     defaults: Collection[str] = (),
     kubernetes: str = "",
 ) -> Place:
-    """Build whatever the cache lacks. Raises BuildError or EvaluationError with a hint.
+    """Return the offline mirror, after building the binaries and images that are not cached yet.
 
     `environment` makes ansible-playbook use another Kubespray than the installed one. `settings` is the text of extra
     group_vars whose images are also needed. `defaults` lists variables of group_vars.yml that keep Kubespray's default
-    instead. `kubernetes` overrides Kubespray's default version.
+    instead. `kubernetes` overrides Kubespray's default version. Raises BuildError or EvaluationError.
     """
     if missing := _programs.missing_toolchain():
         raise _programs.BuildError(missing)

@@ -118,7 +118,8 @@ class PlainCluster(LabCluster):
         environment = super()._environment(record)
         for path in (record, environment["ANSIBLE_SSH_CONTROL_PATH_DIR"]):
             shutil.chown(path, USER)
-        # The installation and the adoption run with Kubespray's own callbacks.
+        # Enable this collection's speed-up callbacks only once the cluster has a state file, so that the installation
+        # and the adoption run with plain Kubespray's settings.
         if self.is_deployed:
             environment["ANSIBLE_CALLBACKS_ENABLED"] = ",".join(
                 f"k8n.cluster.{name}" for name in SPEED_CALLBACKS
@@ -129,6 +130,7 @@ class PlainCluster(LabCluster):
             "USER": USER,
             "LOGNAME": USER,
             "ANSIBLE_HOME": str(self.folder / ".ansible"),
-            # Kubespray's ansible.cfg caches facts in /tmp, where the next test run would find them.
+            # Give each test run its own fact cache. Kubespray's ansible.cfg uses /tmp, where the next run would find
+            # stale facts.
             "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(self.folder / "facts"),
         }

@@ -34,7 +34,7 @@ GCFLAGS = ("-gcflags=all=-dwarf=false -l -c=1", "-gcflags=std=-dwarf=false -c=1"
 
 
 class BuildError(Exception):
-    """A binary cannot be built. The message names it and gives a fix."""
+    """A binary cannot be built. The error message names the binary and explains how to fix the problem."""
 
 
 @dataclass(frozen=True)
@@ -125,7 +125,8 @@ def _module(recipe: Recipe) -> tuple[str, list[str], str]:
     read = json.loads(_go("mod", "edit", "-json", str(recipe.folder / "go.mod")))
     packages = [tool["Path"] for tool in read["Tool"]]
     required = {each["Path"]: each["Version"] for each in read["Require"]}
-    # For a main package of our own, fall back to the first required module.
+    # Find the required module that contains the main package. If none does, the package is local to tests/e2e, so use
+    # the first required module.
     module = next(
         (path for path in required if f"{packages[0]}/".startswith(f"{path}/")),
         next(iter(required)),
@@ -134,9 +135,10 @@ def _module(recipe: Recipe) -> tuple[str, list[str], str]:
 
 
 def _served(module: str, asked: str) -> str:
-    """Return `asked` if the Go proxy has it, else a later patch release, else the next lower or higher version.
+    """Return the version `asked` of a Go module if the Go proxy has it, otherwise the closest available version.
 
-    A later patch comes first because Kubespray rejects an etcd below a minimum patch release.
+    Prefer a later patch release, because Kubespray rejects an etcd below a minimum patch release. Failing that, take
+    the next lower or higher version.
     """
     if _go("list", "-m", f"{module}@{asked}", check=False):
         return asked

@@ -10,7 +10,8 @@ import os
 import subprocess
 from pathlib import Path
 
-# Kubespray's repository, as provided by tests/setup.sh. init also takes the sample inventory from it.
+# The path of Kubespray's git repository, which tests/setup.sh provides. k8n.cluster.init also reads Kubespray's sample
+# inventory from it.
 REPOSITORY = Path(__file__).resolve().parent.parent.parent / ".cache" / "kubespray.git"
 
 

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Install systemd-resolved on one lab host. In the lab image, its package would change every host's resolver."""
+"""Install systemd-resolved on one lab host.
+
+The package is not in the shared lab image, because there it would change the resolver of every host.
+"""
 
 from __future__ import annotations
 

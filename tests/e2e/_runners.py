@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Use lab hosts as remote runners for apply."""
+"""Use lab hosts as runners: remote machines on which apply runs Ansible for a batch of cluster hosts."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def deploy_first(cluster):
 
 
 def join(cluster, *options):
-    """Apply the plan that adds the workers."""
+    """Run apply on a saved plan that adds workers, and assert that all nodes are Ready and in the state file."""
     well(ran := cluster.run(*APPLY, *options))
     assert (
         ready(cluster) == {host["name"] for host in cluster.recorded()["hosts"]} == {*cluster.hosts}
@@ -95,7 +95,10 @@ def option(cluster: LabCluster, addresses: Sequence[str]) -> tuple[str, str]:
 
 
 def batch_cpu(cluster: LabCluster, address: str) -> dict[str, float]:
-    """Return the CPU seconds of each batch since the last call, keyed by the batch's --limit."""
+    """Return the CPU seconds of each ansible-playbook run on the runner at `address`, keyed by its --limit.
+
+    The runner's log is then deleted, so the next call reports only newer runs.
+    """
     lines = cluster.said(name(address), "cat /opt/runner/cpu && rm /opt/runner/cpu").splitlines()
     return {
         words[words.index("--limit") + 1]: float(words[0]) + float(words[1])
@@ -105,7 +108,7 @@ def batch_cpu(cluster: LabCluster, address: str) -> dict[str, float]:
 
 @contextmanager
 def killed(cluster: LabCluster, runner: str, host: str, condition: str) -> Iterator[None]:
-    """Cut the runner's power as soon as the shell condition holds on the host."""
+    """During the block, cut the power of `runner` as soon as the shell command `condition` succeeds on `host`."""
     over = Event()
 
     def watch() -> bool:

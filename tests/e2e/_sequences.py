@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Seeded sequences of operations and faults on the default cluster."""
+"""Run cluster operations, such as scaling or a restore, in a seeded random order, and disrupt each with a fault."""
 
 from __future__ import annotations
 
@@ -22,7 +22,11 @@ _BOOT_SECONDS = 90
 
 
 class Operation(NamedTuple):
-    """A prepared operation. `points` are patterns of tasks at which a fault may strike; `is_done` checks the result."""
+    """A playbook command that is ready to run, such as an apply or a restore.
+
+    `points` holds regular expressions for the tasks at which a test may kill the command. `is_done` returns True if the
+    command's change has taken effect.
+    """
 
     command: tuple
     points: tuple
@@ -60,7 +64,10 @@ def renew(cluster):
 
 
 def maintain(cluster):
-    """Run a maintenance task that leaves its mark in the API, because the host may be reinstalled."""
+    """Prepare a run of the maintain playbook with a task that labels a namespace.
+
+    The label proves that the task ran. A file would not, because the test may reinstall the host.
+    """
     task = {
         "name": "Label the namespace",
         "ansible.builtin.raw": f"{KUBECTL} label namespace default maintained=yes",
@@ -80,7 +87,7 @@ def maintain(cluster):
 
 
 def restore(cluster):
-    # Take a new snapshot, because the one from the deployment predates the application.
+    # Take a new snapshot to restore from, because the deployment's snapshot does not contain the sample application.
     well(cluster.run(*SNAPSHOT))
     kubectl(cluster, "create configmap not-in-the-snapshot")
     given = "k8n_snapshot=latest k8n_restore_cluster=cluster.local"
@@ -103,9 +110,10 @@ FAULTS = ("killed run", "power loss", "power loss of all hosts", "reinstalled ho
 
 
 class Turn(NamedTuple):
-    """One operation with one fault.
+    """One cluster operation, such as scaling or a restore, combined with one fault from FAULTS.
 
-    The run is killed at `point`, optionally with a power loss. A reinstallation happens after the run instead.
+    The operation is killed at the task with the index `point`, and the fault may then cut the power. With the fault
+    "reinstalled host", the operation finishes first and `host` is reinstalled afterwards.
     """
 
     operation: Callable
@@ -133,15 +141,15 @@ class Turn(NamedTuple):
                     time.time(),
                 )
                 recovery.power_cycle(cluster, hosts)
-                # The result is ignored: the interrupted operation may have stopped components that would otherwise
-                # restart.
+                # Wait for the pods to restart, but do not fail if they never do: the interrupted operation may have
+                # stopped some components.
                 settles(lambda: has_restarted(cluster, hosts, since), _BOOT_SECONDS)
             _resume(cluster)
         assert is_done()
 
 
 def _resume(cluster):
-    """Resume as verify advises, since a killed run prints no resume command."""
+    """Resume a killed run with the command that verify prints, because the killed run itself printed none."""
     output = cluster.run(*VERIFY, "-e", "k8n_verify_workload=false").output
     if command := resume_command(output):
         well(cluster.paste(command))
@@ -156,7 +164,7 @@ def play(life, say, seed, choices=OPERATIONS):
 
 
 def sequence(seed, choices=OPERATIONS):
-    """Return seeded random turns that contain each operation once and each fault at least once."""
+    """Return Turns in a random order fixed by `seed`, with each operation once and each fault at least once."""
     chance = random.Random(seed)
     operations, faults = (
         chance.sample(each, len(each)) for each in (choices, (*FAULTS, chance.choice(FAULTS)))

@@ -72,10 +72,10 @@ def registry(program: Path, storage: Path, address: str, port: int) -> Iterator[
 
 @contextmanager
 def dns(address, names=()):
-    """Resolve these names to that address, and answer all others with NXDOMAIN. Nothing is forwarded."""
+    """Run a DNS server at `address` that resolves `names` to that same address, and answers others with NXDOMAIN."""
     with tempfile.TemporaryDirectory() as scratch:
         pid_file = Path(scratch) / "pid"
-        # dnsmasq returns once its daemon listens.
+        # No separate wait is needed: the dnsmasq command returns only once its daemon is listening.
         subprocess.run(
             [
                 "dnsmasq", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--address=/#/",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster that two test files share to save a deployment. A file that runs alone deploys it itself."""
+"""The cluster that test_three_hosts.py and test_broken.py share, so that it is deployed only once."""
 
 from __future__ import annotations
 

@@ -19,7 +19,10 @@ READY = "kubectl --request-timeout=2s get endpointslices -l kubernetes.io/servic
 
 @contextmanager
 def stateful_set(cluster):
-    """Run the StatefulSet during the block. Affinity rules leave a drained replica only its own node to return to."""
+    """Run the slow StatefulSet during the block, with one replica on each of two workers.
+
+    Affinity rules keep an evicted replica from moving, so it starts again only when its node is uncordoned.
+    """
     labels = {"app": "slow"}
     container = {
         "name": "main",

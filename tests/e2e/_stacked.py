@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Three control plane hosts that are also etcd members and workers, and two spares. This machine runs Ansible."""
+"""A cluster of three control plane hosts that are also etcd members and workers, plus two spare hosts.
+
+Ansible runs on the test machine, not on a cluster host.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,10 @@ CONTROL_PLANE = [FIRST, SECOND, THIRD]
 
 
 class StackedCluster(LabCluster):
-    """A cluster whose directory lies in the lab's state directory, so that checkpoints include it."""
+    """The cluster with three control plane hosts.
+
+    Its cluster directory is inside the lab's state directory, so that checkpoints save it together with the hosts.
+    """
 
     def __init__(self, place, say):
         super().__init__(ROOT / ".cache/e2e-stacked", "e2e-stacked", ADDRESSES)
@@ -35,7 +41,7 @@ class StackedCluster(LabCluster):
         self.hosts = dict(zip(CONTROL_PLANE, ADDRESSES))
 
     def resume(self):
-        """Continue on deployed hosts, with the current working tree."""
+        """Take over hosts that are already deployed, and update the installed collection from the git working tree."""
         self._disconnect()
         copy = (
             self.directory / ".k8n/controller/current/collections/ansible_collections/k8n/cluster"
@@ -48,7 +54,10 @@ class StackedCluster(LabCluster):
         self.hosts = {each["name"]: each["address"] for each in self.recorded()["hosts"]}
 
     def use(self, release):
-        """Switch to a Kubespray release as upgrade_path instructs, and set the checksums of its downloads."""
+        """Install a Kubespray release in the cluster directory, and set the checksums of that release's downloads.
+
+        These are the steps that the upgrade_path playbook prints for the user.
+        """
         self.install(release)
         place = _place.make(self._say, activated(self.directory))
         self.versions = place.versions()

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""An optional bundle from k8n.cluster.bundle. The lab serves its content, and builds only what it lacks."""
+"""Read an optional download bundle that the user made with k8n.cluster.bundle.
+
+The tests serve the bundle's files and images, and build only those that it lacks.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,7 @@ class Supplied:
     images: dict = field(default_factory=dict)
 
     def has(self, name):
-        """Whether there is an image of this repository, or a file of this GitHub project."""
+        """Return True if the bundle has an image repository or a file of a GitHub project called `name`."""
         return name in dict(self.images.keys()) or any(f"/{name}/" in url for url in self.files)
 
 

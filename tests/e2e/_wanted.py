@@ -35,7 +35,7 @@ class File:
 
 @dataclass(frozen=True)
 class Wanted:
-    """The values of version variables, the files, and the images as (repository, tag)."""
+    """The downloads that Kubespray needs: component versions by variable name, files, and (repository, tag) images."""
 
     versions: Mapping[str, str]
     files: tuple[File, ...]

@@ -35,7 +35,7 @@ def pytest_configure(config):
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Order the tests so that files that share a cluster run consecutively."""
+    """Sort the test files in IN_TURN first, so that they run consecutively and can share one cluster."""
     turns = {name: number for number, name in enumerate(IN_TURN)}
     items.sort(key=lambda item: turns.get(item.path.name, len(turns)))
 
@@ -69,20 +69,23 @@ def place(kubespray: Path, say: _programs.Say) -> _place.Place:
 
 @pytest.fixture(scope="session")
 def stack() -> Iterator[ExitStack]:
-    """An ExitStack that removes the shared cluster when it is closed."""
+    """The ExitStack that holds the cluster shared between test files. Closing it removes that cluster."""
     with ExitStack() as opened:
         yield opened
 
 
 @pytest.fixture(scope="module")
 def no_cluster(stack: ExitStack) -> None:
-    """Remove the shared cluster for a file that boots its own hosts: the machine can run only one cluster."""
+    """Remove the cluster that earlier test files shared, because the machine can run only one cluster at a time.
+
+    A test file that boots its own hosts must use this fixture.
+    """
     stack.close()
 
 
 @pytest.fixture(scope="module")
 def default_cluster(no_cluster, kubespray, say):
-    """The layout of the README's first command, with Kubespray's defaults."""
+    """A cluster deployed with the README's first command and Kubespray's default settings."""
     with _default.running(say) as cluster:
         yield cluster
 
@@ -119,7 +122,7 @@ def closed(
             place = request.getfixturevalue("place")
             there = _closed.cluster(stack, place, kubespray, made, inventory)
         elif why := _closed.lacks(release):
-            # Another release can only be installed from Kubespray's repository.
+            # Skip, because the requested release can only be installed from Kubespray's git repository, which lacks it.
             pytest.skip(why)
         else:
             there = _closed.cluster_of(release, stack, say, kubespray, made, inventory)

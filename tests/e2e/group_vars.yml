@@ -8,20 +8,22 @@ containerd_registries_mirrors:
     mirrors: [{host: "http://{{ registry_host }}", capabilities: [pull, resolve], skip_verify: true}]
 kube_network_plugin: flannel
 kube_proxy_mode: iptables
-# nerdctl cannot be built here.
+# Use crictl, because Kubespray's default, nerdctl, cannot be built for these tests.
 image_command_tool: crictl
-# The images of these two components cannot be built here.
+# Disable nodelocaldns and the DNS autoscaler, because their images cannot be built for these tests.
 enable_nodelocaldns: false
 enable_dns_autoscaler: false
-# CoreDNS does not start without an upstream server. This one is the lab's, in the registry's subnet.
+# CoreDNS does not start without an upstream server, so use the lab's DNS server: address .253 in the registry's subnet.
 upstream_dns_servers: ["{{ registry_host.split('.')[:3] | join('.') }}.253"]
-# By default, Kubespray regenerates etcd's certificates and restarts etcd on every run.
+# Turn off Kubespray's default of regenerating etcd's certificates and restarting etcd on every run.
 force_etcd_cert_refresh: false
-# The hosts share one kernel, so they must not change its global settings.
+# The hosts are containers that share one kernel, so kube-proxy must not change the global conntrack settings. A value
+# of 0 leaves a setting unchanged.
 kube_proxy_conntrack_max_per_core: 0
 kube_proxy_conntrack_min: 0
 kube_proxy_conntrack_tcp_established_timeout: 0s
 kube_proxy_conntrack_tcp_close_wait_timeout: 0s
-# They also share one disk. The kubelet's default thresholds are percentages of it, which all hosts would hit at once.
+# Use absolute eviction thresholds. The hosts share one disk, and the kubelet's defaults are percentages of it, which
+# all hosts would reach at once.
 eviction_hard: {memory.available: 100Mi, nodefs.available: 2Gi, imagefs.available: 2Gi}
 kubelet_image_gc_high_threshold: 100

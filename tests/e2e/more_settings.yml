@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Model-labelled: changes and checks chosen from Kubespray's source alone. A check succeeds if the value is in effect.
+# Kubespray settings to change, each with a shell `check` that succeeds on `host` if the new value is in effect. A
+# language model chose the settings and checks from Kubespray's source alone.
 - variables: {event_ttl_duration: 2h0m0s}
   host: control_plane
   check: pgrep -a kube-apiserver | grep -q -e --event-ttl=2h0m0s

@@ -24,7 +24,7 @@ from _kubernetes import (
     settles,
 )
 
-# Three hosts for the cluster, and one that joins and leaves.
+# The addresses of four machines: three form the cluster, and the fourth joins it and leaves again.
 ADDRESSES = os.environ.get("K8N_E2E_NODES", "").split()
 USER = os.environ.get("K8N_E2E_USER", "")
 KEY = os.environ.get("K8N_E2E_KEY", "")
@@ -102,7 +102,7 @@ def test_service_reaches_the_pods_on_all_nodes_from_every_node(machines: Cluster
         for pod in items(machines, "pods --selector app=web")
     }
     assert set(pods.values()) == set(machines.hosts)
-    # Using the name also tests the cluster DNS. Send enough requests to reach all three pods.
+    # Requests to the Service's name also test the cluster DNS. Send enough of them to reach all three pods.
     ask = "for i in $(seq 60); do curl -s -m 5 http://web.default.svc.cluster.local/hostname; echo; done"
     for pod in pods:
         answers = kubectl(machines, f"exec {pod} -- sh -c {shlex.quote(ask)}").split()

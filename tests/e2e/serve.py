@@ -11,7 +11,7 @@ import sys
 
 import _place
 
-# The parent process waits for this line.
+# The line that this script prints once the mirror is up. The process that started the script waits for it.
 SERVING = "serving"
 
 

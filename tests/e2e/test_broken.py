@@ -16,9 +16,9 @@ from _shared import three
 
 pytestmark = pytest.mark.first_day
 
-# Faults that do not hide each other or block each other's fixes are injected together, which saves half an hour. Each
-# must still be reported by its expected check, at its expected location. Faults on one line alternate between the two
-# workers.
+# Each string names faults that are injected together, which saves half an hour. They must not hide each other or block
+# each other's fixes, because verify must still report each under its expected check and host. The faults of one string
+# are assigned alternately to the two workers.
 TOGETHER = (
     "forwarding_dropped kubelet_port_dropped disabled_at_boot cloud_taint_left",
     "large_vxlan_dropped node_ports_dropped aggregated_api_gone replicaset_controller_unbound",
@@ -27,26 +27,31 @@ TOGETHER = (
     "vxlan_dropped",
     "scheduler_removed",
     "admission_denies_pods",
-    # None of these stops a component.
+    # None of the faults in the next string stops a component, so many can be combined.
     "certificate_past certificate_soon node_cordoned clock_ahead registry_gone policy_before_dns "
     "budget_allows_nothing image_not_there",
     "kubelet_stopped kubelet_in_a_loop etcd_stopped",
     "kubelet_hangs containerd_stopped webhook_refuses_everything",
-    # The kubelets keep running, and only report a different version.
+    # The faults kubelet_newer and kubelet_older leave the kubelets running, and only change the version that they
+    # report.
     "kubelet_newer kubelet_older flannel_gone kube_proxy_gone",
     "api_server_out_of_reach wrong_token",
-    # With CoreDNS scaled to zero, the taint has no pod to evict.
+    # node_tainted can be combined with coredns_at_zero: with CoreDNS scaled to zero, the taint has no pod to evict.
     "disk_pressure node_tainted coredns_at_zero",
     "api_server_in_a_loop",
     "etcd_no_space",
-    # These come last, because nothing else undoes them if their fixes fail.
+    # The faults that delete or re-register a node come last: if their fixes fail, the cluster stays broken for later
+    # tests.
     "node_deleted registered_anew",
     "registered_anew_same_range",
 )
 
 
 def made_at_once() -> list[list[Fault]]:
-    """Group the faults for injection. With K8N_KEEP_PROBES each runs alone, as the unit test data is per fault."""
+    """Return the groups of faults to inject together.
+
+    If K8N_KEEP_PROBES is set, each fault is a group of its own, because the unit tests need data recorded per fault.
+    """
     together = [] if KEEP else [line.split() for line in TOGETHER]
     alone = [[name] for name in names() if not any(name in each for each in together)]
     return [

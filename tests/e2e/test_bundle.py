@@ -23,9 +23,10 @@ from _kubernetes import assert_ready, items
 from _place import REGISTRY_PORT, Place
 
 ADDRESS, GATEWAY = "10.107.31.11", "10.107.31.1"
-# Different ports from those of the lab's mirror, which plays the internet here.
+# The addresses at which the bundle is served. The ports differ from those of the lab's mirror, which stands in for the
+# internet in this file.
 FILES, REGISTRY = f"http://{GATEWAY}:8090", f"{GATEWAY}:5001"
-# The repositories in the registry that bundle_serve sets up.
+# The directory in which the registry that bundle_serve installs stores its image repositories.
 REPOSITORIES = Path("/var/lib/docker-registry/docker/registry/v2/repositories")
 
 
@@ -36,7 +37,10 @@ class Bundle:
         self.cluster, self.folder, self.web = cluster, folder, web
 
     def make(self) -> Ran:
-        """Run `bundle` against the mock internet, which curl and skopeo find through their HOME."""
+        """Run the bundle playbook against the mock internet.
+
+        HOME is changed to a directory whose configuration files send curl and skopeo to the mock.
+        """
         return self._run(
             "bundle", {"k8n_kubespray_source": str(_release.REPOSITORY)}, "env", f"HOME={self.web}"
         )
@@ -59,7 +63,7 @@ class Bundle:
 
 @pytest.fixture(scope="module")
 def cluster(closed: Callable[..., LabCluster], place: Place) -> LabCluster:
-    """A cluster without mirror settings, so that they come only from the file that bundle_serve writes."""
+    """A cluster without the lab's mirror settings, so that its download URLs come only from bundle_serve."""
     made = closed("e2e-bundle", [ADDRESS])
     path = made.directory / "group_vars" / "k8s_cluster" / "z-place.yml"
     path.write_text(yaml.safe_dump(dict(place.variables)), encoding="utf-8")
@@ -102,7 +106,10 @@ def test_bundle_registry_rejects_image_pushes(bundle: Bundle) -> None:
 
 
 def test_bundled_wheels_satisfy_kubesprays_requirements(bundle: Bundle) -> None:
-    """Uses --isolated, because PIP_FIND_LINKS may point to other wheels on this machine."""
+    """pip can install Kubespray's requirements from the bundle's wheels alone.
+
+    --isolated makes pip ignore PIP_FIND_LINKS, which may point to other wheels on this machine.
+    """
     ran = bundle.cluster.run(
         "python3", "-m", "pip", "--isolated", "install", "--dry-run", "--ignore-installed",
         "--no-index", "--find-links", str(bundle.folder / "wheels"),

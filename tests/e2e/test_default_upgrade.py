@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The default cluster with a fourth host, starting on the previous Kubernetes."""
+"""Upgrade tests on the default cluster with a fourth host, which starts on the previous Kubernetes minor version."""
 
 from __future__ import annotations
 

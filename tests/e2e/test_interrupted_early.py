@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Interrupt a one-host deployment once at each point. Afterwards the cluster must be Ready and pass verify."""
+"""Interrupt and resume a one-host deployment at each point in PLACES. It must end Ready and pass verify."""
 
 from __future__ import annotations
 
@@ -20,12 +20,13 @@ PLACES = [
     Place("prepare", "/roles/prepare/tasks/hosts_line.yml:", power=HOST),
     Place("download", '"task": "Check and fetch the files and images"'),
     Place("container engine", 'Containerd | Unpack containerd archive"', power=HOST),
-    # The delay hits the next task, which generates the certificates and keeps running on the host.
+    # `later` delays the kill into the next task, whose certificate script then keeps running on the host.
     Place("etcd certificates", 'Gen_certs | copy certs generation script"', later=0.5),
     Place("etcd start", 'Configure | reload systemd"'),
-    # Kubespray treats the kubelet as installed once this file exists, but its systemd unit is still missing.
+    # Cut the power where Kubespray would consider the kubelet installed, because its environment file exists, although
+    # its systemd unit is still missing.
     Place("kubelet", 'Write kubelet environment config file (kubeadm)"', power=HOST),
-    # Kubespray alone cannot resume once kubeadm has run and no network plugin is installed yet.
+    # Plain Kubespray cannot resume from this point, where kubeadm has run but no network plugin is installed yet.
     Place("kubeadm init", 'Initialize first control plane node (1st try)"'),
     Place("after kubeadm init", "/roles/kubernetes-apps/cluster_roles/"),
     Place("apps", "/roles/kubernetes-apps/ansible/"),
@@ -40,7 +41,7 @@ def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
 
 @pytest.fixture(scope="module")
 def commands() -> list[list[str]]:
-    """The commands used so far. The last one resumes the deployment."""
+    """A list of the deployment commands that the tests have used so far. Its last item resumes the deployment."""
     return [START]
 
 
@@ -50,7 +51,7 @@ def test_deployment_continues_to_the_next_interruption_point_and_is_killed_there
 ) -> None:
     commands.append(interrupt(cluster, where, commands[-1]))
     if where.name == "etcd certificates":
-        # The runs so far have shown that images can be pulled after an interrupted pull, so skip downloads from now on.
+        # The earlier interruptions have already tested resuming an image download, so turn downloads off to save time.
         cluster.sets("vars", NO_DOWNLOADS)
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Interrupt a deployment once at each point while a second host joins. Afterwards the cluster must be Ready."""
+"""Interrupt and resume a two-host deployment at each point in PLACES, around the worker's join. It must end Ready."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ ADDRESSES = ["10.107.24.11", "10.107.25.11"]
 FIRST, WORKER = "node-10-107-24-11", "node-10-107-25-11"
 PLACES = [
     Place("kubeadm init", "/roles/kubernetes/client/", power=FIRST),
-    # kubeadm join keeps running on the worker after the run is killed.
+    # The delayed kill hits during `kubeadm join`, which keeps running on the worker afterwards.
     Place("join", 'Join to cluster if needed"', later=3),
     Place("network plugin", "/roles/network_plugin/flannel/", power=WORKER),
 ]
@@ -31,7 +31,7 @@ def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
 
 @pytest.fixture(scope="module")
 def commands() -> list[list[str]]:
-    """The commands used so far. The last one resumes the deployment."""
+    """A list of the deployment commands that the tests have used so far. Its last item resumes the deployment."""
     return [START]
 
 

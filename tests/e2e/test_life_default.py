@@ -75,6 +75,6 @@ def test_every_e2e_invariant_check_fails_on_a_deliberately_broken_cluster(life):
 
 @pytest.mark.parametrize("seed", os.environ.get("K8N_E2E_SEEDS", "1 2").split())
 def test_sequence(life, say, seed):
-    """Even seeds run with encrypted Secrets."""
+    """Run a random sequence of operations and faults. An even seed starts from the stage that encrypts Secrets."""
     life.go_to(STAGES[0 if int(seed) % 2 else 2])
     play(life, say, seed)

@@ -2,9 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Deploy with Kubespray v2.32, or its stand-in, on ansible-core 2.19, without and with the speed-ups.
+"""Deploy with Kubespray v2.32 on ansible-core 2.19, first without and then with the speed-up callbacks.
 
-Then deploy again, add and remove a worker, and change a setting.
+Then deploy again, add and remove a worker, and change a setting. If the release's tag is missing, a copy of Kubespray's
+master is used instead.
 """
 
 from __future__ import annotations
@@ -40,7 +41,7 @@ def two_hosts(closed: Callable[..., LabCluster], name: str) -> LabCluster:
 
 @pytest.fixture(scope="module")
 def plain(closed: Callable[..., LabCluster]) -> Ran:
-    """The first run without the speed-ups."""
+    """The result of a first deployment with this collection's speed-up callbacks turned off."""
     with pytest.MonkeyPatch.context() as environment:
         for name in SPEED_UPS:
             environment.setenv(f"K8N_{name}", "false")
@@ -49,7 +50,7 @@ def plain(closed: Callable[..., LabCluster]) -> Ran:
 
 @pytest.fixture(scope="module")
 def cluster(closed: Callable[..., LabCluster], plain: Ran) -> LabCluster:
-    """The same hosts, freshly booted after the run without speed-ups."""
+    """A fresh two-host cluster. It depends on `plain` so that it is booted after that fixture's deployment."""
     return two_hosts(closed, "e2e-next")
 
 
@@ -74,7 +75,7 @@ def test_deploy_with_the_next_kubespray_release_produces_ready_nodes(
 
 def test_task_results_are_the_same_with_and_without_the_speed_ups(plain: Ran, first: Ran) -> None:
     well(plain)
-    # A speed-up prints this warning if it disables itself on an unsupported ansible-core.
+    # Check that the speed-up callbacks were active: they print this warning if they disable themselves.
     assert "does not support ansible-core" not in first.output
     with_them, without = outcomes(first), outcomes(plain)
     assert (with_them - without, without - with_them) == ({}, {})
@@ -126,7 +127,10 @@ def test_changed_kubelet_max_pods_is_applied_by_a_kubespray_run_with_tags(
 def test_this_collection_causes_no_ansible_deprecation_warnings(
     cluster: LabCluster, first: Ran
 ) -> None:
-    """The stand-in for Kubespray v2.32 allows non-boolean conditionals, so ours would only cause a warning."""
+    """No deprecation warning in the logs may originate in this collection.
+
+    If Kubespray's master is used, non-boolean conditionals are allowed, so one in this collection would only warn.
+    """
     logs = "".join(path.read_text() for path in (cluster.directory / "logs").glob("*.log"))
     origins = set(re.findall(r"^\[DEPRECATION WARNING\].*\nOrigin: (.+)", logs, re.M))
     assert origins or not _next.stands_in(_next.RELEASE)

@@ -25,7 +25,8 @@ SECRET = "/registry/secrets/default/kept"
 @pytest.fixture(scope="module")
 def cluster(no_cluster, kubespray, say):
     release = f"v{version_of(kubespray)}"
-    # The sample inventory is only in Kubespray's repository, not in the installed collection.
+    # Skip if Kubespray's git repository is missing: the test needs the sample inventory, which the installed collection
+    # lacks.
     if reason := missing(release):
         pytest.skip(reason)
     settings = (HERE / "plain_kubespray.yml").read_text()
@@ -39,14 +40,18 @@ def cluster(no_cluster, kubespray, say):
         made.image = place.tools(made.gateway)
         made.set_up(release, {**place.group_vars(made.gateway), "zz-plain.yml": settings})
         made.listed(ADDRESSES[:2])
-        # Deploy in the fixture, so that after a failure no test waits for a missing cluster.
+        # Deploy in the fixture, so that if the deployment fails, all tests fail at once instead of waiting for the
+        # cluster.
         well(made.playbook("cluster.yml"))
         assert_settled(made)
         yield made
 
 
 def assert_settled(cluster):
-    """Wait for the metrics API too: while it is down, verify warns and cannot delete its namespace."""
+    """Wait until all nodes and system pods are Ready and the metrics API responds.
+
+    While the metrics API is down, verify prints a warning and cannot delete its test namespace.
+    """
     assert_ready(cluster)
     assert settles(lambda: "node2" in kubectl(cluster, "top nodes"))
 

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Three workers join through two runners, and are upgraded through them. Each time, one runner is killed."""
+"""Add three workers and then upgrade them, with Ansible running on two remote runner machines.
+
+One runner loses power during the join, and again during the upgrade.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,7 @@ def cluster(closed, say):
     use(made, _place.make(say, kubernetes=PREVIOUS))
     made.set_variables(
         kube_feature_gates=[f"{GATE}=true"],
-        # Otherwise a stopping API server waits 30 s for its watches.
+        # Without this flag, an API server that is stopping waits 30 s for its open watches, which slows the test.
         kube_kubeadm_apiserver_extra_args={"shutdown-send-retry-after": "true"},
     )
     _runners.deploy_first(made)
@@ -41,7 +44,10 @@ def cluster(closed, say):
 
 @pytest.fixture(scope="module")
 def joined(cluster):
-    """Join the workers, and return the output of apply. The second runner gets two batches at once."""
+    """Join the workers while the first runner loses power, and return the output of apply.
+
+    The second runner is listed twice, so that it runs two batches of hosts at the same time.
+    """
     cluster.listed(NODES)
     well(cluster.run(*PLAN))
     installed = "test -e /etc/systemd/system/kubelet.service"
@@ -64,7 +70,8 @@ def test_upgrade_resumes_with_the_cordoned_node_after_its_runner_host_is_killed(
 ):
     assert versions(cluster) == {f"v{PREVIOUS}"}
     use(cluster, place)
-    # The new version rejects this feature gate, so the upgrade must also remove it from kubeadm's ConfigMaps.
+    # Remove the feature gate, which the new Kubernetes version rejects. The upgrade must then also remove it from
+    # kubeadm's ConfigMaps.
     cluster.set_variables(kube_feature_gates=None)
     serial = ("-e", '{"serial": [1, 2]}')
     assert steps(cluster, *serial)[-1] == ("upgrade",)

@@ -24,7 +24,8 @@ LASTING = {
     "calico_vxlan_mode": "CrossSubnet",
     "calico_mtu": 1400,
 }
-# A mock: the lab has no images of cert-manager, so its webhook never responds.
+# Settings that enable cert-manager with the pause image, because the lab lacks the real images. Its webhook then never
+# responds, so verify's check for that is lowered to a warning.
 CERT_MANAGER = {
     "cert_manager_enabled": True,
     "k8n_checks": {"webhook_silent": "warn"},

@@ -19,7 +19,7 @@ from _shared import three
 
 pytestmark = pytest.mark.first_day
 
-# A play appended to site.yml that saves the result of deploy's audit of Kubespray's checks.
+# A play to append to site.yml. It saves the audit's prediction of which of Kubespray's assertions pass.
 AUDIT = """\
 - hosts: k8s_cluster
   gather_facts: false
@@ -79,12 +79,12 @@ def test_kubespray_assertions_that_the_audit_predicted_to_pass_do_pass_in_the_re
         if gate:
             met.setdefault(gate, set()).add(result.state)
     assert {gate for gate, states in met.items() if "fails" in states} == set()
-    # Kubespray reached each of these checks.
+    # Every assertion that the audit predicted to pass must really have been reached by Kubespray.
     assert set(passed.values()) - set(met) == set()
 
 
 def test_verify_reports_a_manual_change_on_a_host(cluster: LabCluster, first: Ran) -> None:
-    """The next test follows verify's advice by deploying again."""
+    """Edit the kubelet's configuration by hand. The edit stays, because the next test repairs it by deploying."""
     config = "/etc/kubernetes/kubelet-config.yaml"
     cluster.said("node-10-107-1-12", f"sudo sed -i 's/^maxPods: .*/maxPods: 250/' {config}")
     found = " ".join(cluster.run(*VERIFY).output.split())
@@ -103,7 +103,8 @@ def test_second_deploy_restarts_nothing_and_tasks_of_this_collection_report_no_c
     assert started(cluster) == pods
     assert "VERIFY: 3 of 3 hosts without findings." in again.output
     assert not [each for each in again.results if "/download_container.yml" in each.place]
-    # The total drops once the downloads are known to be skipped.
+    # Check the progress line's estimated task count only from the etcd play on, because the estimate drops once the
+    # downloads turn out to be skipped.
     assert total_off(again.output.partition("Prepare for etcd install")[2]) < 0.2
     assert_hosts(cluster)
     assert_web(cluster)
@@ -136,7 +137,7 @@ def test_etcd_survives_one_stopped_member_but_not_two_as_preflight_predicted(
     zone, last = ["node-10-107-1-11", "node-10-107-1-12"], "node-10-107-2-11"
     assert writes(cluster, last)
     cluster.said(zone[0], "sudo systemctl stop etcd")
-    # The others may have to elect a leader first.
+    # Retry the write, because the two remaining members may have to elect a new leader first.
     assert settles(lambda: writes(cluster, last))
     cluster.said(zone[1], "sudo systemctl stop etcd")
     assert not writes(cluster, last)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Two etcd members, which are refused and then accepted by a waiver."""
+"""An inventory with two etcd members is refused, and is accepted once the user waives the even-count check."""
 
 from __future__ import annotations
 
@@ -45,7 +45,8 @@ def test_two_etcd_members_are_deployed_if_the_even_etcd_check_is_waived(
     ran = cluster.run(*DEPLOY, *given)
     assert ran.code == 0, ran.output[-5000:]
     assert "until 2999-12-31: the third member comes next week" in ran.output
-    # Later commands have no waiver, so ip_list would reject the inventory again.
+    # Allow the even member count in the inventory itself. The commands below pass no waiver, so the ip_list inventory
+    # plugin would otherwise reject it.
     cluster.sets("allow_even_etcd", True)
     assert len(cluster.groups()["etcd"]) == 2
     assert_hosts(cluster)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Encryption at rest on the default cluster, and the snapshots from before and after it."""
+"""Stages that turn on encryption of Secrets at rest, and restore snapshots from before and after that change."""
 
 from __future__ import annotations
 
@@ -55,9 +55,9 @@ def encrypt(cluster):
 
 
 def old_snapshot_and_saved_key(cluster):
-    """Restore from a snapshot that predates the encryption key, using a saved copy of the key.
+    """Restore from a snapshot that predates the encryption key, using a separately saved copy of the key.
 
-    The snapshot's cluster directory is edited so that it also seems to predate an upgrade.
+    The test also sets older versions in the restored cluster directory, as if the snapshot predated an upgrade too.
     """
     token = (cluster.directory / "credentials/kube_encrypt_token.creds").read_text().strip()
     kubectl(cluster, "create secret generic newest --from-literal=word=abc")
@@ -77,7 +77,7 @@ def old_snapshot_and_saved_key(cluster):
     well(cluster.paste(save.format(token)))
     assert [name for name, _ran in follow_advice(cluster)] == ["restore"]
     assert kubectl(cluster, "get secret newest -o jsonpath={.data.word}") == "YWJj"
-    # The restored directory does not record the encryption setting yet.
+    # The state file from the old snapshot does not have the encryption setting, so plan and apply it to record it.
     carry_out(cluster, "ansible-playbook k8n.cluster.plan -b -K")
 
 

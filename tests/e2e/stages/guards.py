@@ -40,7 +40,7 @@ def _the_binaries_reject_arguments_before_anything_changes(cluster):
 
 
 def _a_second_container_runtime_is_not_uninstalled(cluster):
-    """Docker is mocked by a systemd unit of that name."""
+    """Kubespray must not uninstall a running Docker. A systemd unit named docker stands in for the real one."""
     command = (*UPGRADE[:3], "--tags", "validate-container-engine")
     cluster.said(SECOND, "systemd-run --unit docker sleep infinity")
     refused = cluster.run(*command)
@@ -52,7 +52,10 @@ def _a_second_container_runtime_is_not_uninstalled(cluster):
 
 
 def _the_secrets_of_cert_manager_survive(cluster):
-    """The lab has no images of cert-manager, so its pods do not start."""
+    """A Secret in the namespace cert-manager survives when Kubespray's cert-manager add-on is enabled.
+
+    The lab has no cert-manager images, so only the objects are checked, not the pods.
+    """
     kubectl(cluster, "create namespace cert-manager")
     kubectl(cluster, "-n cert-manager create secret generic company-ca")
     enabled = """-e '{"cert_manager_enabled": true}'"""

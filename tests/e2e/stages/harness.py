@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A self-test of the invariants."""
+"""A self-test which shows that the checks in _invariants.py detect every kind of damage."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ def break_everything(cluster):
         cluster.set_variables(kubelet_logfiles_max_nr=9)
         for host in cluster.hosts:
             cluster.said(host, f"iptables -t raw -I PREROUTING -p tcp --dport {PORT} -j DROP")
-        # Block only the baseline kubeconfig, which uses this address. The host's own components use the loopback
-        # address.
+        # Break the saved kubeconfig by blocking the API server's external address. First switch the host's own
+        # admin.conf to the loopback address, so that kubectl on the host keeps working.
         cluster.said(
             FIRST,
             f"sed -i s/{cluster.hosts[FIRST]}:6443/127.0.0.1:6443/ /etc/kubernetes/admin.conf",

@@ -54,7 +54,10 @@ def copy_snapshots(cluster):
 
 
 def reset_and_deploy(cluster):
-    """Reset and redeploy. Only the volume survives; `up` fetches a new kubeconfig and snapshots the new keys."""
+    """Reset the cluster and deploy it again. Of the sample application, only the local volume survives.
+
+    The `up` playbook must fetch a new kubeconfig, and take a snapshot that has the new keys.
+    """
     volume = _application.state(cluster)["volume"]
     assert cluster.run(*RESET, "k8n_reset=another").code == 2
     assert ready(cluster) == {*cluster.hosts}

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Certificate renewal, drains and reboots of the default cluster. A slow StatefulSet keeps a ready endpoint."""
+"""Stages that renew certificates, drain nodes and reboot hosts of the default cluster.
+
+A StatefulSet with slowly starting pods must keep at least one ready endpoint during them.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ from .recovery import power_loss
 MAINTAIN = ("ansible-playbook", "k8n.cluster.maintain", "-b", "-e", "k8n_maintain_reboot=always")
 UPGRADE = ("ansible-playbook", "k8n.cluster.kubespray", "-b", "-e", "k8n_playbook=upgrade_cluster")
 KUBELET = "/var/lib/kubelet/pki/kubelet"
-# Publishes a version of a test package in an apt repository on the host.
+# A shell script that publishes version {0} of a test package in a local apt repository on a host.
 PUBLISH = """set -e; mkdir -p /srv/updates/p/DEBIAN; cd /srv/updates
 printf 'Package: k8n-e2e\\nVersion: {0}\\nArchitecture: all\\nMaintainer: e2e\\nDescription: e2e\\n' > p/DEBIAN/control
 dpkg-deb -b p {0}.deb
@@ -78,7 +81,7 @@ def drains_of_an_upgrade(cluster):
 
 
 def maintain(cluster):
-    """Run two rolling updates. The operator finishes the first by hand, and resumes the second."""
+    """Run rolling maintenance twice. The first run is finished by hand after it stops, and the second is resumed."""
     with stateful_set(cluster):
         _roll(cluster, 1, always_served(cluster))
     _roll(cluster, 2, nullcontext())

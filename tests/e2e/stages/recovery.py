@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The default cluster loses a host, and is recovered using only the commands that the product prints."""
+"""Stages in which the default cluster loses a host, and is recovered with only the commands that playbooks print."""
 
 from __future__ import annotations
 
@@ -34,7 +34,10 @@ PROCESSES = "systemctl show -p MainPID etcd kubelet containerd"
 
 @contextmanager
 def nothing_lost(cluster, same_keys=True):
-    """Assert that an object newer than all snapshots survives the block, and that the CAs do if `same_keys`."""
+    """Assert that the block loses no data: a ConfigMap that is newer than all snapshots must survive it.
+
+    If `same_keys` is true, the CA certificates must also stay the same.
+    """
     name = f"late-{uuid.uuid4().hex[:8]}"
     kubectl(cluster, f"create configmap {name}")
     cas = cluster.said(FIRST, CAS)
@@ -51,7 +54,10 @@ def newest_copy(cluster):
 
 
 def lose_the_control_plane_host(cluster, copy=""):
-    """Reinstall the control plane host, and rebuild the control node on it from a snapshot copy on another host."""
+    """Reinstall the control plane host, which also runs Ansible, and get its cluster directory back.
+
+    The directory comes from a snapshot copy on the host SECOND: the file `copy`, or else the newest one.
+    """
     cluster.reinstall(FIRST)
     cluster.set_up_control_node()
     _lab.podman(
@@ -108,7 +114,8 @@ def lost_control_plane(cluster):
 def deleted_key(cluster):
     key = "/etc/kubernetes/ssl/sa.key"
     before = cluster.said(FIRST, f"sha256sum {key} && rm {key}")
-    # A scheduled snapshot without the key must not displace the complete one.
+    # Take a snapshot while sa.key is missing, as a scheduled job might. The restore below must still use the earlier,
+    # complete snapshot.
     well(cluster.run(*SNAPSHOT))
     with nothing_lost(cluster):
         ran = cluster.run(*VERIFY)
@@ -126,7 +133,10 @@ def damaged_database(cluster):
 
 
 def restore_in_place(cluster):
-    """Restore a snapshot taken by release 0.3.0. Pods that restarted since must get addresses that it records."""
+    """Restore a snapshot that release 0.3.0 of this collection took, on the running cluster.
+
+    Pods that restarted after the snapshot must end up with IP addresses that Calico's restored IPAM data lists.
+    """
     apply(cluster, web(cluster.image))
     assert_rolled_out(cluster, "daemonset/web")
     cluster.unpack(

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Changed settings take effect, and removing a setting cleans up only what Kubespray still owns."""
+"""Stages that change and remove Kubespray settings on the default cluster.
+
+A changed setting must take effect. Removing one must delete its files and objects, unless someone else changed them.
+"""
 
 from __future__ import annotations
 
@@ -24,9 +27,11 @@ MANAGED = (
     "/etc/kubernetes /etc/containerd /etc/nginx /etc/cni /etc/ssl/etcd /etc/etcd.env /etc/crictl.yaml /etc/nerdctl "
     "/etc/systemd/system /etc/sysctl.d /etc/modules-load.d /usr/local/bin /opt/cni/bin"
 )
-# Files that every full run changes: backups, a join token and the image list. Flannel's pod resets its plugin's owner.
+# Path suffixes to ignore when comparing hosts. Every full Kubespray run changes the backups, the join token and the
+# image list, and Flannel's pod resets the owner of its CNI plugin.
 VOLATILE = ("~", ".old", "/kubeadm-client.conf", "/kubeadm-images.yaml", "/opt/cni/bin/flannel")
-# Together with RECORD, five manual edits, chosen by a model that did not know the design.
+# Manual edits to make on a host, as path: (sed script, new text). One more edit adds RECORD to the Corefile. A language
+# model chose the edits without knowing how this collection detects them.
 EDITS = {
     "/etc/kubernetes/kubelet-config.yaml": ("s/^maxPods: .*/{}/", "maxPods: 150"),
     "/etc/kubernetes/manifests/kube-apiserver.yaml": (
@@ -91,7 +96,10 @@ def mock_images(*names):
 
 
 def _narrow(cluster, tags, restarts, **variables):
-    """Change the variables. Assert that only `tags` run, without downloads, and only `restarts` restart on THIRD."""
+    """Apply changed variables, and assert that the change is applied with only the Kubespray tags `tags`.
+
+    Also assert that nothing is downloaded, and that exactly the systemd units in `restarts` restart on the host THIRD.
+    """
 
     def started():
         units = ("containerd", "etcd", "kubelet")
@@ -108,7 +116,10 @@ def _narrow(cluster, tags, restarts, **variables):
 
 
 def narrow_settings(cluster):
-    """Eight kinds of setting are applied by tags and limits. A full cluster.yml then changes no managed file."""
+    """Apply eight kinds of setting with partial Kubespray runs (--tags and --limit).
+
+    A full run of cluster.yml afterwards must change no file, which shows that the partial runs were complete.
+    """
     of_host = {
         "kubelet_max_pods": 99,
         "kubelet_custom_flags": ["--registry-qps=7"],
@@ -131,7 +142,7 @@ def narrow_settings(cluster):
         containerd_max_container_log_line_size=17000, containerd_registries_mirrors=MIRRORS, dns_memory_limit="277Mi",
     )  # fmt: skip
     assert hosts_with(cluster, "= 17000", "/etc/containerd/config.toml") == {*cluster.hosts}
-    # This registry exists only through the mirror.
+    # The registry images.example does not exist, so the pull succeeds only if containerd uses the configured mirror.
     cluster.said(THIRD, "crictl pull images.example/e2e-tools:1")
     assert "277Mi" in kubectl(cluster, "-n kube-system get deployment coredns -o jsonpath={.spec}")
 
@@ -145,7 +156,7 @@ def narrow_settings(cluster):
 
 
 def leftovers(cluster):
-    """Removing settings deletes their leftovers, except those that the user edited or Kubespray still sets."""
+    """Removing a setting deletes its files and values, unless the user edited them or Kubespray still sets them."""
     settings = {
         "containerd_registries_mirrors": MIRRORS,
         "additional_sysctl": [
@@ -172,7 +183,10 @@ def leftovers(cluster):
 
 
 def leftover_objects(cluster):
-    """A disabled add-on is deleted, unless another tool has taken over a part. The autoscaler's pod is a mock."""
+    """Disabling an add-on deletes its objects, unless another tool such as Argo CD manages a field of one of them.
+
+    The add-on is the DNS autoscaler, with the pause image in place of its real one.
+    """
     mock = {**mock_images("dnsautoscaler"), "k8n_verify_wait_seconds": 20}
     objects = "-n kube-system deployment,serviceaccount,configmap dns-autoscaler --ignore-not-found"
     create = "kubectl -n kube-system create configmap dns-autoscaler --field-manager=cluster-proportional-autoscaler"
@@ -196,7 +210,10 @@ def leftover_objects(cluster):
 
 
 def feature_gate_and_addon(cluster):
-    """Set a feature gate, which cluster.yml alone would not apply. Add an add-on with data, and remove it by hand."""
+    """Apply a feature gate, which Kubespray's cluster.yml alone would not do, and enable the registry add-on.
+
+    That add-on holds data, so plan refuses to disable it, and the test deletes its objects by hand.
+    """
     change(cluster, kube_feature_gates=[GATE], registry_enabled=True)
     assert GATE in cluster.said(FIRST, "ps -ww -C kube-apiserver -o args=")
     assert settles(lambda: "1/1" in kubectl(cluster, "-n kube-system get pods -l k8s-app=registry"))
@@ -211,7 +228,10 @@ def feature_gate_and_addon(cluster):
 
 
 def manual_edits(cluster):
-    """adopt reports manual edits, plan refuses to overwrite them, and the printed variables preserve them."""
+    """The adopt playbook reports manual edits, and plan refuses to overwrite them.
+
+    With the variables that adopt prints, Kubespray keeps the edits.
+    """
     assert "OVERWRITTEN" not in well(cluster.run(*ADOPT))
     hosts = rf"s/^\( *\)prometheus :9153$/&\n\1hosts {{\n\1  {RECORD}\n\1  fallthrough\n\1}}/"
     kubectl(cluster, f"{COREFILE} -o yaml | sed '{hosts}' | kubectl replace -f -")

@@ -27,14 +27,16 @@ PREVIOUS = "1.34.3"
 # A feature gate that Kubernetes 1.35 has removed.
 GATE = "SizeMemoryBackedVolumes"
 SETTING = f"kube_feature_gates: [{GATE}=true]"
-# Kubernetes 1.35 removes no suitable flag or admission plugin, so simulate that with ones removed in earlier releases.
+# A command that adds a removed API server flag and a removed admission plugin to kubeadm-config. Both were removed in
+# earlier releases, because Kubernetes 1.35 removes none that suits the test.
 OTHER_REMOVALS = (
     "kubectl -n kube-system get cm kubeadm-config -o yaml | sed 's/^ *- name: event-ttl/"
     "      - {name: insecure-port, value: x}\\n      - {name: enable-admission-plugins, value: PodSecurityPolicy}\\n&/'"
     " | kubectl replace -f -"
 )
 API_SERVER = "ps -ww -C kube-apiserver -o args="
-# Pauses the controller manager for longer than kubeadm waits for its health check Job.
+# A command that makes kubeadm's pre-upgrade health check fail, by pausing the controller manager for longer than
+# kubeadm waits for the check's Job.
 LATE_LEADER = (
     "until pgrep -f 'kubeadm upgrade [a]pply'; do sleep 0.2; done; "
     "for tick in $(seq 100); do pkill -STOP kube-controller; sleep 0.2; done; pkill -CONT kube-controller"
@@ -45,7 +47,7 @@ def up_with_previous_kubernetes(cluster):
     cluster.hosts[SPARE] = ADDRESSES[3]
     well(ran := cluster.deploy(SETTING))
     cluster.up_seconds = ran.seconds
-    # The random sequences need a snapshot copy if they reinstall the control node.
+    # Copy the snapshots to other hosts, because test_sequence may reinstall the control node and then needs a copy.
     copy_snapshots(cluster)
     assert versions(cluster) == {f"v{PREVIOUS}"}
 
@@ -59,7 +61,10 @@ def is_upgraded(cluster):
 
 
 def closed_terminal(cluster):
-    """The upgrade survives a closed SSH session and a failed kubeadm health check. Workers go in waves of two."""
+    """The upgrade continues after its SSH session is closed and after kubeadm's health check fails.
+
+    The workers are upgraded two at a time.
+    """
     cluster.configure(cluster.newest_place, SETTING)
     assert GATE in str(refusals(cluster))
     cluster.configure(cluster.newest_place)
@@ -67,7 +72,8 @@ def closed_terminal(cluster):
     cluster.said(
         FIRST, f"cat > /run/late.sh << 'END'\n{LATE_LEADER}\nEND\nsystemd-run sh /run/late.sh"
     )
-    # After this, the spare node shares no workload with the others, so it can join any wave.
+    # Move all pods off the spare node and keep them off, so that it can be drained at the same time as any other
+    # worker.
     kubectl(cluster, f"taint node {SPARE} reserved:NoSchedule")
     kubectl(cluster, f"drain {SPARE} --ignore-daemonsets")
     kubectl(cluster, f"uncordon {SPARE}")
@@ -108,7 +114,7 @@ def _hang_up_during_kubeadm(cluster, command):
         try:
             assert settles(lambda: b"BECOME password" in screen.read_bytes())
             ssh.stdin.write(f"{PASSWORD}\n".encode())
-            # The hosts' processes are visible from here.
+            # Wait until kubeadm runs. A local pgrep finds it, because the lab hosts are containers on the test machine.
             kubeadm = ["pgrep", "-f", "kubeadm upgrade apply"]
             assert settles(
                 lambda: ssh.poll() is not None or subprocess.call(kubeadm) == 0, RUN_AT_MOST
@@ -119,10 +125,10 @@ def _hang_up_during_kubeadm(cluster, command):
 
 
 def killed_twice(cluster):
-    """Kill the upgrade twice.
+    """Kill the upgrade twice, and damage a host each time before resuming.
 
-    After the first kill, between two etcd members, one member is reinstalled. After the second, at the second worker,
-    another worker is powered off.
+    The first kill comes after one etcd member is upgraded; then a member is reinstalled. The second kill comes while
+    the second worker is upgraded; then another worker is powered off.
     """
     cluster.configure(cluster.newest_place, both_versions(cluster))
     steps(cluster)
@@ -145,7 +151,7 @@ def killed_twice(cluster):
     assert resume_command(well(cluster.run(*PLAN))) == resume_command(ran.output) is not None
 
     cluster.off(SPARE)
-    # Simulate an expired fact cache, as after a day.
+    # Delete the fact cache to simulate its expiry, as if the user resumed a day later.
     shutil.rmtree(cluster.directory / ".k8n/facts")
     assert settles(lambda: SPARE not in ready(cluster))
     others = carry_out(cluster, _command(cluster.run(*PLAN), "To upgrade the others first"))
@@ -165,7 +171,10 @@ def _command(ran, purpose):
 
 
 def both_versions(cluster):
-    """Return variables that select the checksums and the mirror directory by kube_version."""
+    """Return group_vars that work for the old and the new Kubernetes version.
+
+    They select the checksums and the mirror's directory according to kube_version.
+    """
     old, new = (
         yaml.safe_load(place.group_vars(cluster.gateway)["z-place.yml"])
         for place in (cluster.place, cluster.newest_place)

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""verify's workload test is safe to run on a production cluster. test_broken.py covers the faults that it finds."""
+"""Stages which show that verify's test pods are safe to run on a production cluster.
+
+test_broken.py covers the faults that verify finds with them.
+"""
 
 from __future__ import annotations
 
@@ -32,9 +35,10 @@ def workload_test(cluster):
 
 
 def starting_pod(cluster):
-    """verify suggests waiting for a starting system pod.
+    """If a system pod is still starting, verify suggests waiting for it.
 
-    The name coredns-slow makes the pod count as essential, and its probe keeps it unready until verify has seen it.
+    The test pod is named coredns-slow so that verify treats it as essential. A startup probe keeps it unready until
+    verify has seen it.
     """
     container = {
         "name": "slow",
@@ -130,7 +134,10 @@ def _batches_are_merged(cluster):
 
 
 def _a_cluster_wide_default_deny_is_a_warning(cluster):
-    """Flannel enforces no policies, so a MOCK of Calico's CRD holds the policy and nftables drops the traffic."""
+    """verify only warns if a cluster-wide default-deny network policy blocks its test traffic.
+
+    Flannel enforces no policies, so the policy is stored in a mock of Calico's CRD, and nftables drops the traffic.
+    """
     name = "globalnetworkpolicies.crd.projectcalico.org"
     plural, _dot, group = name.partition(".")
     version = {

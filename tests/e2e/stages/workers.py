@@ -30,7 +30,10 @@ def join(cluster):
 
 
 def add_used_worker(cluster):
-    """Add a host with a mock Docker (a unit and a volume), and kill apply after the node has joined."""
+    """Add a worker that already runs Docker, and kill apply after the node has joined.
+
+    Docker is mocked by a systemd unit and a file in a volume directory.
+    """
     cluster.said(
         SPARE,
         f"echo 7 | install -D /dev/stdin {ORDERS} && systemd-run --unit docker sleep infinity",
@@ -54,7 +57,10 @@ def add_used_worker(cluster):
 
 
 def remove_worker(cluster):
-    """Remove a worker. apply requires the cluster's name as confirmation, and is killed after the drain."""
+    """Remove a worker. apply must refuse without the cluster's name as confirmation.
+
+    The confirmed run is killed after the drain, and then resumed.
+    """
     join(cluster)
     orders = cluster.on_host(SPARE, f"cat {ORDERS}").stdout
     # Simulate a reboot, which clears Kubespray's download directory.

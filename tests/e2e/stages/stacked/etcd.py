@@ -16,7 +16,8 @@ from _stacked import ADDRESSES, CONTROL_PLANE, FIRST, SECOND, THIRD
 
 from ..recovery import power_cycle
 
-# A container cannot have its own clock, so simulate a year by re-signing all one-year certificates as expired.
+# A script that simulates the passing of a year by re-signing all one-year certificates as expired. The clock cannot be
+# moved instead, because a container shares it with the machine.
 A_YEAR_LATER = r"""sudo bash -eu <<'END'
 cd /etc/kubernetes
 ended() { openssl x509 -CA ssl/$1.crt -CAkey ssl/$1.key -not_before 20200101000000Z -not_after 20210101000000Z; }
@@ -70,7 +71,8 @@ def last_member_destroyed_by_kubespray(cluster):
     with all_keys_kept(cluster, FIRST):
         well(cluster.run(*SNAPSHOT))
         _lose_disks(cluster, SECOND, THIRD)
-        # In the lab the data directory is a mount point, which Kubespray cannot remove, so use its subdirectory.
+        # Point etcd_data_dir at a subdirectory: in the lab /var/lib/etcd is a mount point, which Kubespray cannot
+        # remove.
         ran = cluster.run(
             "ansible-playbook", "kubernetes_sigs.kubespray.recover_control_plane", "-b",
             "-i", "cluster.k8n.yml", "-i", str(broken), "-e", "etcd_data_dir=/var/lib/etcd/member",
@@ -78,7 +80,8 @@ def last_member_destroyed_by_kubespray(cluster):
         ((host, task),) = ran.stopped_at()
         assert (host, task.rpartition(" : ")[2]) == (FIRST, "Restore etcd snapshot")
         cluster.said(FIRST, "sudo test ! -e /var/lib/etcd/member")
-        # Simulate a boot: systemd keeps restarting etcd, and each attempt leaves an empty database.
+        # Start etcd as a reboot would. systemd then keeps restarting it, and each attempt leaves an empty database,
+        # despite which the plan must be to restore the newest snapshot.
         for host in CONTROL_PLANE:
             cluster.said(host, "sudo systemctl start --no-block etcd")
 

@@ -18,14 +18,14 @@ from _stacked import ADDRESSES, FIRST, SECOND, SPARE, THIRD, WORKER
 
 from .members import assert_nodes
 
-# Queries the API as a kubelet does, through the node's local load balancer and with its client certificate. Uses curl,
-# because kubectl is not installed on every node.
+# A command that queries the API as a kubelet does, through the node's local load balancer and with the kubelet's client
+# certificate. It uses curl, because kubectl is not installed on every node.
 ASK = (
     "sudo sh -c 'curl --silent --fail --max-time 5 --cacert /etc/kubernetes/ssl/ca.crt "
     "--cert /var/lib/kubelet/pki/kubelet-client-current.pem "
     '"$(sed -n "s/^ *server: //p" /etc/kubernetes/kubelet.conf)/api/v1/nodes/$(hostname)"\''
 )
-# Keys that are deleted with a node or its pods.
+# Prefixes of the etcd keys that are deleted together with a node or its pods, and so may disappear when a host is lost.
 OF_NODES = [f"/registry/{kind}/" for kind in ("pods", "minions", "csinodes", "leases")]
 
 
@@ -73,14 +73,14 @@ def first_host_replaced(cluster):
         with outages(cluster, SECOND, api([cluster.hosts[host] for host in members])) as away:
             well(cluster.run(*APPLY))
     assert_nodes(cluster)
-    # The members keep their names; Kubespray alone would renumber them from etcd1.
+    # The remaining etcd members must keep their names. Plain Kubespray would renumber them, starting from etcd1.
     names = cluster.recorded()["etcd_member_names"]
     assert (names[SECOND], names[THIRD]) == ("etcd2", "etcd3")
     maps = "configmap/kubeadm-config configmap/kube-proxy -n kube-system"
     for what in (maps, "configmap/cluster-info -n kube-public"):
         assert ADDRESSES[0] not in kubectl(cluster, f"get {what} -o yaml")
-    # A short outage is expected: Kubespray restarts the second etcd member before the API servers have reconnected to
-    # the first.
+    # Allow a short API outage: Kubespray restarts the second etcd member before the API servers have reconnected to the
+    # first member.
     assert max(away, default=0) < MOST_SECONDS
 
 

@@ -74,7 +74,10 @@ def api_failures(addresses: list[str], context: ssl.SSLContext) -> list[str]:
 
 
 def service_failure(cluster: LabCluster, port: int, log: Path, turns: Iterator[int]) -> str:
-    """Send one request without retry, rotating through the nodes except the one that is under maintenance."""
+    """Send one request to the Service's NodePort, and return the error or "".
+
+    Successive calls rotate through the nodes, skipping the one that `log` shows to be under maintenance.
+    """
     out = log.read_text().split()[-1:]
     addresses = [address for host, address in cluster.hosts.items() if host not in out]
     address = addresses[next(turns, 0) % len(addresses)]
@@ -93,7 +96,10 @@ def _check_mode(cluster: LabCluster) -> None:
 
 
 def maintain(cluster):
-    """Rolling maintenance stops at the host that stays down, and resumes later. No request is lost."""
+    """Rolling maintenance stops at a host that does not come back from its reboot, and can be resumed later.
+
+    No request to the API or to a Service may fail meanwhile.
+    """
     _check_mode(cluster)
     servers = [host for host in cluster.hosts if host in cluster.groups()["kube_control_plane"]]
     first, lost, _leader = sorted(servers, key=partial(is_leader, cluster))

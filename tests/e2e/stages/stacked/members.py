@@ -48,7 +48,10 @@ def add_control_plane_host(cluster):
 
 
 def retire_the_first_host(cluster):
-    """Replace the first host with the worker in etcd, killing apply once. Then remove it from the control plane."""
+    """Move etcd membership from the host FIRST to the worker, then remove FIRST from the control plane.
+
+    apply is killed once during the move, and resumed.
+    """
     staying = [SECOND, THIRD, WORKER]
     cluster.layout(cluster.hosts, etcd=staying)
     cluster.said(THIRD, "sudo systemctl stop etcd")
@@ -57,7 +60,7 @@ def retire_the_first_host(cluster):
     assert settles(lambda: assert_etcd_healthy(cluster, CONTROL_PLANE) is None)
 
     assert steps(cluster) == [("leave", FIRST), ("join", WORKER)]
-    # Write through both remaining members, because one may be restarting.
+    # Give etcdctl the endpoints of both remaining members, because either one may be restarting.
     put = f"{ETCDCTL} --endpoints https://{ADDRESSES[2]}:2379 --command-timeout 3s put k8n-e2e x"
     with outages(cluster, SECOND, put) as no_etcd, outages(
         cluster, THIRD, api(ADDRESSES[:3])

@@ -15,7 +15,8 @@ from _keys import all_keys_kept
 from _kubernetes import apply, assert_ready, assert_rolled_out, kubectl, web
 from _stacked import CONTROL_PLANE, FIRST, WORKER
 
-# Controllers replace the pods of lost hosts, and tokens expire.
+# Prefixes of etcd keys that may disappear during the rebuild: controllers replace the pods and leases of lost hosts,
+# and bootstrap tokens expire.
 REPLACED = (
     "/registry/pods/",
     "/registry/leases/",
@@ -39,7 +40,10 @@ def _restore(cluster, snapshot, watch=None, key="right.key", name="cluster.local
 
 
 def _lose_uncommitted_state(cluster):
-    """Delete the uncommitted files, as on a new control node. Ansible and Kubespray stay installed."""
+    """Simulate a new control node by deleting the cluster directory's files that are not kept in git.
+
+    Ansible and Kubespray stay installed.
+    """
     for name in ("artifacts", "credentials", ".k8n/facts", ".k8n/snapshots"):
         shutil.rmtree(cluster.directory / name, ignore_errors=True)
     for name in ("plan.json", "steps.json", "key.json"):
@@ -59,7 +63,10 @@ def _assert_refusals(cluster, snapshot):
 
 
 def rebuild(cluster):
-    """Rebuild the control plane, killing restore once. The worker's container must keep running."""
+    """Rebuild the control plane with the restore playbook, which is killed once and resumed.
+
+    A container on the worker must keep running throughout.
+    """
     objects = web(cluster.image)
     objects[0]["spec"]["template"]["spec"]["nodeSelector"] = {"kubernetes.io/hostname": WORKER}
     apply(cluster, objects)
@@ -82,7 +89,7 @@ def rebuild(cluster):
 
 
 def restore_in_place(cluster):
-    """After a restore, no API server may serve the newer state from its cache."""
+    """After a restore, no API server may still serve objects from its cache that are newer than the snapshot."""
     kubectl(cluster, "create secret generic before")
     well(cluster.run(*SNAPSHOT))
     kubectl(cluster, "delete secret before")

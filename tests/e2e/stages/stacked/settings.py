@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Settings reach the hosts: one API server at a time, from a user's playbook, in a terminal, and in batches."""
+"""Stages that apply changed settings in different ways.
+
+They cover one API server at a time, apply imported by a user's playbook, apply in a terminal, and batches of hosts.
+"""
 
 from __future__ import annotations
 
@@ -65,7 +68,7 @@ def rolling_api_setting(cluster):
 
 
 def imported_apply(cluster):
-    """apply runs where a user's playbook imports it, and a colleague's concurrent apply is refused."""
+    """apply works if a user's playbook imports it. Meanwhile, an apply from a copy of the directory is refused."""
     cluster.set_variables(kubelet_max_pods=99)
     wrapper, copy = cluster.folder / "wrapper.yml", cluster.state / "colleague"
     wrapper.write_text(WRAPPER)
@@ -124,7 +127,7 @@ def apply_in_a_terminal(cluster):
 
 
 def batches(cluster):
-    """Kubespray runs in batches, with each etcd member in a separate batch."""
+    """Run Kubespray on the hosts in batches, and assert that each etcd member is in a separate batch."""
     cluster.set_variables(kubelet_custom_flags=["--registry-qps=7"])
     given = "k8n_batch_playbook=k8n.cluster.kubespray k8n_batches_dir=batches"
     well(cluster.run("ansible-playbook", "k8n.cluster.batches", "-e", given))

@@ -40,7 +40,10 @@ def deploy_previous_release(cluster):
 
 
 def upgrade(cluster):
-    """The upgrade is first refused, then killed at the second host and resumed. No client request is lost."""
+    """Upgrade to the next Kubespray release, without a failed request to a Service.
+
+    The upgrade is refused at first. Once it runs, it is killed while it drains the second host, and then resumed.
+    """
     ask_a_service(cluster, FIRST)
     cluster.use(RELEASE)
     _stale_variable_and_v2_key(cluster)
