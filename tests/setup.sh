@@ -16,7 +16,7 @@ die() { say "$*" >&2; exit 1; }
 
 [ "$(id -u)" = 0 ] || die "run this as root: the lab makes containers and network interfaces."
 
-# The packages from gcc on build the cluster's binaries and images (tests/e2e).
+# gcc and the packages after it are needed to build the cluster's binaries and images for tests/e2e.
 packages="age chromium dnsmasq-base podman runc mmdebstrap debian-archive-keyring nftables iptables iproute2 openssh-client \
 procps git ca-certificates python3 python3-venv tmux zsh redis-tools gcc libc6-dev libseccomp-dev pkg-config curl \
 skopeo openssl rsync"
@@ -38,7 +38,8 @@ tests/venv.sh "$venv" "$requirements"
 mkdir -p .cache/collections/ansible_collections/k8n
 ln -sfn "$PWD" .cache/collections/ansible_collections/k8n/cluster
 
-# The tests of the controller and init roles clone this repository. K8N_KUBESPRAY_CHECKOUT replaces an earlier choice.
+# Provide Kubespray's git repository, which the tests of the controller and init roles clone. If K8N_KUBESPRAY_CHECKOUT
+# is set, it replaces the repository that an earlier run chose.
 repository=.cache/kubespray.git
 if [ -n "$checkout" ]; then
   git -C "$checkout" rev-parse -q --verify "$version^{commit}" > /dev/null 2> .cache/kubespray-git.log ||

@@ -29,6 +29,7 @@ $python -m venv --clear "$venv"
 printf -- '--requirement=%s\n' "$@" |
   xargs "$venv/bin/pip" install -q --no-user --no-compile --disable-pip-version-check 2> "$venv/pip.log" ||
   die "pip failed: $(tail -n 3 "$venv/pip.log")"
-# Ansible never reads the byte code of collections, which would take most of pip's time.
+# Compile the byte code here instead of in pip, and leave out the collections. Ansible never reads their byte code, and
+# compiling it would take most of the installation time.
 "$venv/bin/python" -m compileall -q -j 0 -x 'site-packages/(ansible_collections|ansible_test|mypyc?)/' "$venv/lib"
 touch "$stamp"

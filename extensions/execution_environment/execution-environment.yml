@@ -1,13 +1,15 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The definition for ansible-builder, to be built from a checkout. See docs/automation.md.
+# The ansible-builder definition of the execution environment. Build it from a git checkout of this collection, as
+# docs/automation.md describes.
 version: 3
 images:
   base_image:
     name: docker.io/library/debian:trixie
 dependencies:
-  # The version from Kubespray's requirements.txt. ansible-builder reads the other packages from that file.
+  # The `ansible` version that Kubespray's requirements.txt pins. ansible-builder reads Kubespray's other Python
+  # packages from that file.
   ansible_core:
     package_pip: ansible==11.13.0
   ansible_runner:
@@ -41,5 +43,6 @@ additional_build_steps:
     - RUN $PYCMD -m pip install --no-cache-dir distlib==0.4.4
 options:
   package_manager_path: /usr/bin/apt-get
-  # Debian's Python has no ensurepip; its pip is installed above.
+  # Do not let ansible-builder install pip: Debian's Python has no ensurepip, and prepend_base installs python3-pip
+  # instead.
   skip_pip_install: true

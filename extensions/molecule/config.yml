@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Shared by all scenarios. Each boots its own guests (files/lab.yml) with tests/lab/lab.py, as root:
-#   molecule test -s default
+# Settings shared by all molecule scenarios. Each scenario boots the container hosts in its files/lab.yml with
+# tests/lab/lab.py. Run `molecule test -s default` as root.
 prerun: false
 ansible:
   executor:

@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Time the audit of Kubespray's checks, as a ratio to gathering facts from the same hosts.
+"""Time k8n.cluster.audit, which evaluates Kubespray's assertions, relative to fact gathering on the same hosts.
 
-The hosts are addresses of one lab host, so connections, facts and commands are real but share one machine. Usage:
-audit.py [HOSTS]
+All inventory hosts are addresses of one lab host, so connections, facts and commands are real but share one machine.
+
+Usage: audit.py [HOSTS]
 """
 
 from __future__ import annotations
@@ -46,7 +47,7 @@ def main(hosts: int) -> None:
 
 
 def prepare(state: Path, folder: Path, hosts: int) -> None:
-    """Add the addresses to the lab host, and write the inventory and the two playbooks."""
+    """Give the lab host one IP address per inventory host, and write the inventory and the two playbooks to time."""
     addresses = " ".join(f"10.94.1.{last}" for last in range(3, hosts + 2))
     command = (
         f"for a in {addresses}; do sudo ip addr add $a/24 dev eth0; done; "

@@ -24,7 +24,10 @@ MAX_MEGABYTES = 300
 
 
 def memory(pid: int) -> int:
-    """The proportional set size of a process tree in bytes, without the shells that run the host's modules."""
+    """Return the proportional set size (PSS) of a process tree in bytes.
+
+    Shells and their children are left out, because they run the modules that would normally run on a remote host.
+    """
     root = Path(f"/proc/{pid}")
     try:
         if (root / "comm").read_text().strip() == "sh":
@@ -67,7 +70,8 @@ def measure(root: Path, binaries: Path, megabytes: int) -> dict[str, tuple[float
     """Fill a new etcd, back it up and restore it."""
     subprocess.run(["age-keygen", "-o", root / "key"], check=True, capture_output=True)
     public = subprocess.check_output(["age-keygen", "-y", root / "key"], text=True)
-    # Compresses to a third, so the archive of 1 GB alone exceeds the memory target.
+    # A 1 MB value that compresses to a third. The archive of a 1 GB database is then larger than the memory target, so
+    # the target is missed if the archive is held in memory.
     value = random.Random(0).randbytes(350_000).ljust(10**6)
     with static_etcd.cluster(root, binaries, 1) as (host,):
         for number in range(megabytes):
@@ -90,7 +94,7 @@ def measure(root: Path, binaries: Path, megabytes: int) -> dict[str, tuple[float
 
 
 def main() -> int:
-    """Returns 1 if a target is missed."""
+    """Run the benchmark, and return 1 if a time or memory target is missed."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("binaries", type=Path, help="directory with etcd, etcdctl and etcdutl")
     parser.add_argument("--megabytes", type=int, nargs="+", default=[100, 1000])

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compare the cost and findings of a fleet preflight in batches on two runners with those of a single run.
+"""Compare a preflight that is split into batches on two remote runner machines with a single local run.
 
-Run as root; see tests/bench/README.md.
+Both the cost and the findings are compared. Run as root; see tests/bench/README.md.
 """
 
 from __future__ import annotations
@@ -30,7 +30,8 @@ RUNNERS = 2
 CONTROL_PLANE = ["10.116.1.11", "10.116.1.12", "10.116.1.13"]
 PACKAGES = ("ansible-core", "ansible-runner", "jmespath", "netaddr")
 THERE = "/opt/runner"
-# Replaces ansible-playbook on a runner, and logs each batch's host count, CPU seconds and peak memory.
+# A script that replaces ansible-playbook on a runner machine, and logs the host count, CPU seconds and peak memory of
+# each run.
 PLAYBOOK = f"""#!/usr/bin/python3
 import os, subprocess, sys
 limit = sys.argv[sys.argv.index("--limit") + 1][1:]
@@ -39,7 +40,8 @@ with open("{THERE}/costs", "a") as file:
     print(len(open(limit).readlines()), used.ru_utime + used.ru_stime, used.ru_maxrss / 1024, file=file)
 sys.exit(os.waitstatus_to_exitcode(status))
 """
-# Fault scripts by host index. The hosts with the duplicate hostname end up in different batches.
+# Shell commands that break a host, keyed by the host's index. The hosts that get the same hostname are in different
+# batches, so only a check across batches can find the duplicate.
 FAULTS = {
     1: "hostname twin",
     4: "hostname twin",
@@ -60,7 +62,10 @@ class Batch(NamedTuple):
 
 
 def on(address: str, *command: str) -> list[str]:
-    """Return the ssh command that runs `command` on a fleet host. It must run in the fleet's namespace."""
+    """Return the ssh command that runs `command` on a benchmark host.
+
+    The ssh command works only in the network namespace of tests/lab/fleet.py.
+    """
     name = f"node-{address.replace('.', '-')}"
     return ["ssh", "-F", str(STATE / "ssh_config"), name, shlex.join(command)]
 
@@ -71,7 +76,7 @@ def as_root(address: str, script: str, given: bytes = b"") -> str:
 
 
 def install(runners: Sequence[str], folder: Path) -> None:
-    """Install on these hosts what docs/automation.md requires of a runner."""
+    """Install the Python packages that docs/automation.md requires of a runner machine on the hosts in `runners`."""
     python = as_root(runners[0], "python3 -V").split()[1]
     subprocess.run(
         [sys.executable, "-m", "pip", "install", "-q", "--target", str(folder), "--python-version", python,
@@ -104,15 +109,16 @@ def row(name: str, cost: Cost, batches: Sequence[Batch], same: str) -> None:
 
 
 def measure(folder: Path, size: int, counts: Sequence[int]) -> bool:
-    """Print the table. Return True if all runs had the same findings."""
+    """Run preflight unsplit and in batches, and print the costs. Return True if all runs had the same findings."""
     hosts, runners = addresses()[:size], addresses()[size:]
-    # Use the same forks in all runs, because one check evaluates that setting.
+    # Use the same number of forks in all runs, because a preflight check evaluates that setting and the findings must
+    # match.
     write_inventory(
         folder, hosts, FORKS // RUNNERS, f"control_plane: {CONTROL_PLANE}\netcd: {CONTROL_PLANE}\n"
     )
     (folder / ".k8n").mkdir()
     (folder / ".k8n/init.json").write_text("{}")
-    # Avoid local paths, which do not exist on the runners.
+    # These SSH settings avoid absolute paths of this machine, which do not exist on the runner machines.
     login = {
         "ansible_user": "server",
         "ansible_control_path_dir": "~/.ansible/cp",
@@ -163,7 +169,7 @@ def measure(folder: Path, size: int, counts: Sequence[int]) -> bool:
 
 
 def main(size: int, counts: Sequence[int]) -> int:
-    """Measure a fleet. Return 1 if the batches' findings differ from those of a single run."""
+    """Start `size` hosts and measure them. Return 1 if the batches' findings differ from those of a single run."""
     subprocess.run([*FLEET, "up", str(size + RUNNERS)], check=True)
     try:
         with tempfile.TemporaryDirectory() as site, tempfile.TemporaryDirectory() as folder:

@@ -49,7 +49,7 @@ def addresses(count: int) -> list[str]:
 
 
 def networks(count: int) -> list[str]:
-    """The same addresses as ranges, one for each subnet."""
+    """Return the addresses of addresses(count) as ranges such as 10.0.0.2-251, one for each subnet."""
     listed = addresses(count)
     return [f"{listed[start]}-{HOSTS_IN_SUBNET + 1}" for start in range(0, count, HOSTS_IN_SUBNET)]
 

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The CPU time and memory of plan for a kubelet setting, with 30 and 300 simulated hosts.
+"""Measure the CPU time and memory of the plan playbook after a kubelet setting changes, for 30 and 300 hosts.
 
-The playbook and Kubespray are real. The modules that inspect a host are mocks.
+The playbook and Kubespray are real. The hosts are simulated by mocks of the modules that inspect them.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ def address(host):
 
 
 def simulate(directory, count):
-    """Write an inventory and mock probe results: the recorded cluster, plus copies of one node as workers."""
+    """Write an inventory of `count` hosts and their mock data: a recorded real cluster, plus copies of one worker."""
     recorded = json.loads(RECORDED.read_text())
     groups, probes = recorded["groups"], recorded["whole"]
     nodes = probes[groups["kube_control_plane"][0]]["kubernetes"]["nodes"]
@@ -73,7 +73,7 @@ def simulate(directory, count):
 
 
 def measured(directory, expected, *arguments):
-    """The CPU seconds of all processes, and the MiB of the largest."""
+    """Run ansible-playbook, and return the CPU seconds of all its processes and the peak MiB of the largest."""
     paths = f"{directory.parent}{os.pathsep}{COLLECTIONS_PATH}"
     with subprocess.Popen(
         [sys.executable, "-m", "ansible", "playbook", "-i", "hosts.json", "-b", *arguments],

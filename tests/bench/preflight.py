@@ -28,7 +28,7 @@ FLEET = [sys.executable, str(ROOT / "tests" / "lab" / "fleet.py")]
 STATE = ROOT / ".lab" / "fleet"
 SIZES = (8, 32, 100, 300)
 SETTINGS = runpy.run_path(str(ROOT / "plugins" / "plugin_utils" / "_ansible" / "settings.py"))
-# The forks that init sets for a large cluster.
+# The number of forks that k8n.cluster.init puts in ansible.cfg for a large cluster.
 FORKS = SETTINGS["FORKS_PER_CORE"] * (os.cpu_count() or 1)
 # The ansible.cfg that init writes, without the machine-specific settings.
 CONFIG = """\
@@ -79,7 +79,10 @@ def measured(against: Path | None = None) -> list[Measured]:
 
 
 def with_checkout(collections: Path) -> list[str]:
-    """A command prefix that takes this collection from that path, and Kubespray from the usual one."""
+    """Return a command prefix that makes Ansible load this collection from the path `collections`.
+
+    Kubespray is still loaded from the current ANSIBLE_COLLECTIONS_PATH.
+    """
     if not (collections / "ansible_collections/k8n/cluster/playbooks").is_dir():
         sys.exit(f"--against: {collections} does not contain ansible_collections/k8n/cluster.")
     usual = os.environ.get("ANSIBLE_COLLECTIONS_PATH", "")
@@ -94,7 +97,7 @@ def with_checkout(collections: Path) -> list[str]:
 
 
 def main(sizes: Sequence[int], rounds: int, forks: int, commands: Sequence[Measured]) -> int:
-    """Measure a fleet of each size and print one table. Return 1 if a target is missed."""
+    """Start and measure each number of hosts in `sizes`, and print one table. Return 1 if a target is missed."""
     missed = False
     print(f"{os.cpu_count()} cores, {forks} forks at most, medians of {rounds}", flush=True)
     print(f"{'hosts':>5}  {'':<22}  {'wall s':>7}  {'ratio':>5}  {'wanted':>6}  {'CPU s':>6}")
@@ -118,7 +121,7 @@ def main(sizes: Sequence[int], rounds: int, forks: int, commands: Sequence[Measu
 
 
 def addresses() -> list[str]:
-    """Return the addresses of the running fleet."""
+    """Return the addresses of the hosts that tests/lab/fleet.py has started."""
     hosts = (STATE / "hosts").iterdir()
     found = [path.name.removeprefix("node-").replace("-", ".") for path in hosts]
     return sorted(found, key=ipaddress.IPv4Address)
@@ -134,12 +137,12 @@ def write_inventory(folder: Path, hosts: Sequence[str], forks: int, more: str = 
 
 
 def measure(rounds: int, forks: int, commands: Sequence[Measured]) -> dict[str, Cost]:
-    """Return the median cost of each command on the running fleet. Every round runs all commands."""
+    """Run all `commands` in turn, `rounds` times, on the running hosts, and return the median cost of each."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         write_inventory(folder, addresses(), forks)
         (folder / "group_vars" / "all.yml").write_text((STATE / "vars.yml").read_text())
-        run(measured()[0].command, folder)  # opens the connections
+        run(measured()[0].command, folder)  # an unmeasured run that opens the SSH connections
         spent: dict[str, list[Cost]] = {command.name: [] for command in commands}
         for _round in range(rounds):
             for command in commands:
@@ -151,7 +154,10 @@ def measure(rounds: int, forks: int, commands: Sequence[Measured]) -> dict[str, 
 
 
 def run(command: Sequence[str], folder: Path) -> Cost:
-    """Run a command in the fleet's namespace, and exit if it did not reach all hosts."""
+    """Run a command in the network namespace that can reach the hosts, and return its cost.
+
+    Exit if the command could not reach all hosts.
+    """
     environment = {
         **os.environ,
         "ANSIBLE_CONFIG": str(folder / "ansible.cfg"),

@@ -130,7 +130,7 @@ def report(output: str, costs: dict[str, list[Cost]]) -> bool:
 
 
 def measured_playbook(path: str) -> None:
-    """Run ansible-playbook in this process, and write the CPU time of its callbacks to `path`."""
+    """Run ansible-playbook in this process, and write the CPU time of its callback plugins to the file `path`."""
     from ansible.cli.playbook import main as ansible_playbook
     from ansible.executor.task_queue_manager import TaskQueueManager
 

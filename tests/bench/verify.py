@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The cost of verify's workload test.
+"""Measure the cost of verify's workload test, which sends traffic between test pods.
 
-Always: probes and memory of the control node's logic, with 30 and 300 simulated nodes.
-If the cluster of `make demo` is up: the wall time of verify, as a ratio to verify of the baseline commit.
+It always counts the network probes and the control node's memory for 30 and 300 simulated nodes. If the cluster of
+`make demo` is up, it also compares verify's wall time with that at the commit BASELINE.
 """
 
 from __future__ import annotations
@@ -27,13 +27,13 @@ sys.path[:0] = [
     str(ROOT / "tests/unit/plugins/plugin_utils/_checks/deployed"),
 ]
 DEMO = ROOT / ".demo"
-# The last release without the workload test.
+# The commit of this collection's last release in which verify did not start test pods yet.
 BASELINE = "80658399"
 TARGET, ROUNDS = 3.0, 5
 
 
 def simulated(nodes: int) -> tuple[int, int]:
-    """The number of probes, and the peak of allocated bytes."""
+    """Simulate verify's workload test on `nodes` nodes. Return the number of network probes and the peak bytes."""
     from simulated_workload import Simulation, cluster_of
 
     test = Simulation(cluster_of(nodes))
@@ -45,7 +45,7 @@ def simulated(nodes: int) -> tuple[int, int]:
 
 
 def timed(collections: str, expected: str) -> float:
-    """Seconds of one verify, which must print the expected text."""
+    """Return the seconds of one verify run on the demo cluster. Exit unless its output contains `expected`."""
     command = [str(Path(sys.executable).parent / "ansible-playbook"), "k8n.cluster.verify", "-b"]
     environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": collections}
     started = time.monotonic()
@@ -58,7 +58,10 @@ def timed(collections: str, expected: str) -> float:
 
 
 def live(collections: str) -> float:
-    """Run both in turn, after one round that opens the connections, and return the ratio of the medians."""
+    """Run verify alternately from the commit BASELINE and from this checkout, and return the ratio of the medians.
+
+    The first round only opens the SSH connections, and is not counted.
+    """
     archive = subprocess.run(
         ["git", "archive", BASELINE], cwd=ROOT, check=True, capture_output=True
     ).stdout

@@ -36,7 +36,8 @@ ROOT = HERE.parent.parent
 WORK = ROOT / ".demo"
 LAB = [sys.executable, str(ROOT / "tests" / "lab" / "lab.py")]
 SPEC = HERE / "lab.yml"
-# The faults in lab.yml by host: a description, and the id of the check that preflight must report.
+# Maps each deliberately broken host in lab.yml to a description of its fault and the id of the preflight check that
+# must report it.
 MISTAKES = {
     "node-10-77-1-12": ("an SSH user without sudo", "sudo_password_required"),
     "node-10-77-2-11": (
@@ -47,7 +48,7 @@ MISTAKES = {
 }
 # Matches the Kubespray task that fails without internet access, after all earlier tasks have run.
 FIRST_DOWNLOAD = re.compile(r"download", re.IGNORECASE)
-# The address of the download servers, and the file that holds their process ID.
+# The address on which the demo's download servers listen, and the name of the file with their process ID.
 GATEWAY = "10.77.1.1"
 SERVERS = "servers.pid"
 
@@ -95,7 +96,7 @@ def playbook(name: str, *arguments: str, callback: str = "default") -> Run:
 
 @dataclass(frozen=True)
 class Stage:
-    """A variant of the demo: its hosts from lab.yml, and additions to the lab, the inventory and group_vars."""
+    """A variant of the demo: the hosts of lab.yml to boot, and extra lab options, inventory options and group_vars."""
 
     hosts: Sequence[str]
     lab: Mapping[str, object] = field(default_factory=dict)
@@ -107,13 +108,14 @@ class Stage:
 
 
 def stage(first_download: bool) -> Stage:
-    """Choose the variant: up to Ready nodes if possible, else up to Kubespray's first download."""
+    """Choose how far the demo goes: up to Ready nodes if possible, otherwise up to Kubespray's first download."""
     spec = yaml.safe_load(SPEC.read_text(encoding="utf-8"))
     every = [host["name"] for host in spec["hosts"]]
     closed = {"closed.yml": (HERE / "group_vars_closed.yml").read_text(encoding="utf-8")}
     earlier = Stage(every, group_vars=closed)
     if first_download:
-        # Use the tests' collections path, which omits Kubespray if it does not support the running ansible-core.
+        # Respect ANSIBLE_COLLECTIONS_PATH: the tests set it to a path without Kubespray if Kubespray does not support
+        # the running ansible-core.
         paths = os.environ.get("ANSIBLE_COLLECTIONS_PATH", earlier.collections)
         return replace(earlier, collections=paths)
     if _closed.use_installed() is None:

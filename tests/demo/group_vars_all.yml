@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One SSH user has no sudo rights. prepare grants them through su, with the lab's root password.
+# The SSH user of one demo host has no sudo rights. The prepare playbook grants them through su, with the lab's root
+# password.
 prepare_grant_via: su
 prepare_su_password: root
 prepare_passwordless_sudo: true

@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Used only if the demo stops at the first download.
-# Containers have no kernel modules of their own, and these hosts have no internet access to pull images.
+# Kubespray settings for the variant of the demo that stops at Kubespray's first download. They turn off networking and
+# DNS add-ons, because containers cannot load kernel modules and these hosts cannot pull images.
 kube_network_plugin: cni
 kube_proxy_mode: iptables
 dns_mode: none

@@ -23,7 +23,10 @@ _NEVER = frozenset({"subprocess.Popen", "os.system", "os.exec", "os.posix_spawn"
 
 
 class OutsideTheFenceError(BaseException):
-    """Not an Exception, so that the code under test cannot catch it as an input error."""
+    """Raised if the fuzzed code has a forbidden side effect, such as a write outside its directory.
+
+    It derives from BaseException, so that the fuzzed code cannot catch it as an input error.
+    """
 
 
 class _Fence:
@@ -45,7 +48,7 @@ class _Fence:
             raise OutsideTheFenceError(f"{event} {path!r:.300}")
 
     def _is_inside(self, path: str) -> bool:
-        # Allow the directory itself too, since mkdir on an existing directory changes nothing.
+        # The sandbox directory itself counts as inside, because a mkdir of that existing directory changes nothing.
         return f"{os.path.realpath(path)}{os.sep}".startswith(f"{self.inside}{os.sep}")
 
 

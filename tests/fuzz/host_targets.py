@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Fuzz targets for data that comes from hosts and peer agents."""
+"""Fuzz targets for data that comes from the managed hosts, including the results of the host-to-host tests."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ def _samples(module: Any) -> dict[str, Any]:
 
 _SETTINGS = _samples(kubespray_settings)
 HOST = Host("n1", frozenset(GROUPS), {"ip": "10.1.1.1"}, _SETTINGS, THRESHOLDS)
-# A real probe result from this machine, without the slow parts.
+# A valid sample to mutate: the data that node_probe collects on this machine, without the slow measurements.
 ANSWER = collect.collect(
     {**judge.wants(HOST), "login": "root", "remote_tmp": {"path": "/tmp", "above": "/tmp", "writable": True},
      "left_out": ["downloads", "etcd_disk"]},

@@ -63,7 +63,10 @@ def bomb() -> Any:
 
 
 def _value(random: Random, is_yaml: bool, depth: int = 0) -> Any:
-    """Return a random JSON value, or a YAML-only one if `is_yaml`. Uses `random`, which is faster than Hypothesis."""
+    """Return a random JSON value. If `is_yaml` is true, it may also be a type that only YAML can produce.
+
+    This uses `random`, because that is faster than a Hypothesis strategy.
+    """
     kind = random.randrange(12 if depth < 3 else 8)
     if kind < 4:
         return random.choice(NASTY)
@@ -91,7 +94,10 @@ _OF_YAML: list[Callable[[], Any]] = [
 
 
 class Batch(list[Any]):
-    """Several inputs drawn at once, because a Hypothesis draw costs more than most targets take to run."""
+    """A list of several fuzz inputs that Hypothesis treats as one example.
+
+    Generating an example costs more than running most targets, so batches save time.
+    """
 
     def __repr__(self) -> str:
         return f"{len(self)} inputs"
@@ -105,7 +111,7 @@ _BATCH = 20
 
 
 def altered(sample: Any, is_yaml: bool = False, most: int = 4) -> st.SearchStrategy[Batch]:
-    """Return a strategy for batches of `sample` with up to `most` values replaced, removed or added."""
+    """Return a strategy for batches of copies of `sample`, each with up to `most` values replaced, removed or added."""
     packed = pickle.dumps(sample)
 
     def batch(seed: int) -> Batch:
@@ -145,7 +151,7 @@ def _altered(packed: bytes, random: Random, is_yaml: bool, most: int) -> Any:
 def text_of(
     strategy: st.SearchStrategy[Any], written: Callable[[Any], str]
 ) -> st.SearchStrategy[Any]:
-    """Serialize each value with `written`, and often truncate the text or insert something into it."""
+    """Return a strategy for texts: each value is serialized by `written`, then often truncated or given extra text."""
     return each(strategy, lambda value: _damaged(written(value)))
 
 

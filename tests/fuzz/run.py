@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""Fuzz everything that takes input from a host, a peer, a file or a user. Run with `nox -s fuzz`.
+"""Fuzz the functions that parse input from a host, a file or a user. Run with `nox -s fuzz`.
 
-Each target declares the exceptions that it may raise. Any other would be a traceback for the user, and is reported with
-the input that caused it.
+Each fuzz target declares the exceptions that it may raise. Any other exception would be a traceback for the user, and
+is reported with the input that caused it.
 """
 
 from __future__ import annotations
@@ -33,9 +33,9 @@ _INPUTS = 104_000
 
 
 class _EnoughError(BaseException):
-    """The time limit or the number of inputs is reached.
+    """Raised to stop fuzzing a target when its time limit or its number of inputs is reached.
 
-    Not an Exception, which Hypothesis would treat as a failure and retry.
+    It derives from BaseException, because Hypothesis would treat an Exception as a failure and retry.
     """
 
 
@@ -45,7 +45,8 @@ def _fuzz(target: Target, inputs: int, until: float, number: int, folder: Path) 
 
     def once(value: object) -> None:
         nonlocal tried, found
-        # After a failure, ignore the limits, so that Hypothesis can reproduce and shrink it.
+        # Once an input has failed, ignore the time and input limits, so that Hypothesis can reproduce and shrink the
+        # failure.
         if not found and (time.monotonic() > until or tried >= inputs):
             raise _EnoughError
         for each in value if isinstance(value, Batch) else [value]:
@@ -66,7 +67,7 @@ def _fuzz(target: Target, inputs: int, until: float, number: int, folder: Path) 
         deadline=None,
         database=None,
         suppress_health_check=list(HealthCheck),
-        # Omit the phases that trace every line or replay inputs.
+        # Only generate and shrink. Hypothesis's other phases trace every line or replay earlier inputs.
         phases=(Phase.generate, Phase.shrink),
     )(seed(number)(test))
     with contextlib.suppress(_EnoughError):
@@ -84,7 +85,7 @@ def main() -> int:
     options = parser.parse_args()
     chosen = [each for each in TARGETS if not options.targets or each.name in options.targets]
     print(f"seed {options.seed}")
-    # Hypothesis warns that printing a large failing input is expensive.
+    # Silence Hypothesis's warning that printing a large failing input is expensive.
     warnings.simplefilter("ignore", HypothesisWarning)
     weights, total, failed = sum(each.weight for each in chosen), 0, []
     begun = time.monotonic()

@@ -32,7 +32,8 @@ class Target:
 def shown(text: object, longest: int = 100_000) -> None:
     """Assert that `text` is safe to print on a terminal and not too long."""
     assert isinstance(text, str), text
-    # Characters that this Python's Unicode tables do not know yet are harmless, so isprintable() is not used.
+    # Use a pattern instead of isprintable(), which would also reject harmless characters that are newer than this
+    # Python's Unicode tables.
     assert not _HARM.search(text), ascii(text)
     assert len(text) <= longest, len(text)
 

@@ -87,7 +87,7 @@ _RECORD = {
     "removed": {"y": {"gone_in": "1"}},
 }
 _TIMINGS = {"version": 1, "runs": {"key": {"seconds": 1.5, "total": 3, "starts": [["a", 0.5]]}}}
-# Samples of a batch's result files and of a runner's event stream.
+# Valid samples to mutate: the result files that a batch of hosts produces, and the event stream of a remote runner.
 _ANSWERS = {
     "version": 1, "started": "2026-12-19T09:00:00Z", "ended": "2026-12-19T09:10:00Z",
     "hosts": {"n1": {"address": "10.1.1.1", "results": {"probes": {"clock": 1}, "states": {}}}},

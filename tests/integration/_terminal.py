@@ -41,15 +41,16 @@ def at_terminal(
     columns: int = 90,
     seconds: float = SECONDS,
 ) -> Ended:
-    """Run a command on a pseudo-terminal. Each of `answers` is a prompt and the keys to type when it appears.
+    """Run a command on a pseudo-terminal. Each item of `answers` is a prompt and the keys to type when it appears.
 
-    An answer that ends with Return is typed again if a task's prompt stays unanswered, because Ansible discards input
-    that arrives after it prints the prompt but before it starts reading. While Ansible waits for an answer the terminal
-    is in raw mode, which distinguishes a prompt from a slow command. Ctrl-C is typed only once.
+    Ansible discards input that arrives after it prints a prompt but before it starts reading. So an answer that ends
+    with Return is typed again if the terminal stays silent in raw mode, which means that Ansible is still waiting.
+    Ctrl-C is typed only once.
     """
     child, terminal = pty.fork()
     if child == 0:
-        # A shell starts background jobs with these two signals ignored, and child processes inherit that.
+        # Restore the default handling of SIGINT and SIGQUIT. If pytest runs as a background job, it inherits them as
+        # ignored, and Ctrl-C would have no effect.
         signal.signal(signal.SIGINT, signal.SIG_DFL)
         signal.signal(signal.SIGQUIT, signal.SIG_DFL)
         os.chdir(cwd)
@@ -97,5 +98,5 @@ def _reads_keys(terminal: int) -> bool:
 def _environment(more: Mapping[str, str] | None) -> dict[str, str]:
     environment = {**os.environ, "TERM": "xterm", "ANSIBLE_NOCOLOR": "1", **(more or {})}
     if not more or "CI" not in more:
-        environment.pop("CI", None)  # The test itself may be running in CI.
+        environment.pop("CI", None)  # Hide the CI variable of the test run itself.
     return environment

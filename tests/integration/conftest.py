@@ -26,7 +26,8 @@ LAB = [sys.executable, str(ROOT / "tests" / "lab" / "lab.py")]
 NO_WAY_OUT = 'k8n_checks: {name_server_missing: "off", download_unreachable: "off", registry_unreachable: "off"}\n'
 BUSY = ROOT / "tests" / "lab" / "busy.yml"
 KUBESPRAY = _environment.KUBESPRAY
-# False in `nox -s integration-core`.
+# True if the running ansible-core is the version that the tested Kubespray requires. `nox -s integration-core` runs
+# other versions.
 TESTED_CORE_RUNS = CORE.startswith(f"{TESTED_CORE}.")
 REPOSITORY = ROOT / ".cache" / "kubespray.git"
 
@@ -72,7 +73,7 @@ def play(folder: Path, site: str, hosts: str, env: Mapping[str, str], witness: s
 
 
 def left_out(what: str) -> NoReturn:
-    """Skip the test. `nox -s integration` prints this reason and the number of skipped tests at the end."""
+    """Skip the test because `what` is not installed. `nox -s integration` lists these skips at the end."""
     pytest.skip(
         f"{what} is not on this machine and could not be fetched. From a git checkout of Kubespray: "
         "K8N_KUBESPRAY_CHECKOUT=/path/to/kubespray make test"
@@ -87,10 +88,11 @@ def installed_kubespray() -> Path | None:
 @pytest.fixture(scope="session")
 def kubespray() -> Path:
     """The path of the installed Kubespray collection. Skips the test if it is not installed."""
-    # nox -s gates installs other releases, each with its own ansible-core.
+    # Read the required ansible-core from the installed Kubespray, because `nox -s gates` installs other releases that
+    # require other versions.
     core = _environment.wanted_core(os.environ["ANSIBLE_COLLECTIONS_PATH"])
     if not CORE.startswith(f"{core}."):
-        # Kubespray refuses the other ansible-core versions, which nox -s integration-core runs.
+        # Skip, because Kubespray refuses to run on this ansible-core. That happens in `nox -s integration-core`.
         pytest.skip(f"The installed Kubespray takes only ansible-core {core}: make test")
     return installed_kubespray() or left_out("The collection kubernetes_sigs.kubespray")
 
@@ -105,7 +107,10 @@ def repository() -> Path:
 
 @pytest.fixture(scope="session")
 def boot(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[[str], Path]]:
-    """A function that boots a lab from spec text and returns its state directory. Teardown removes the labs."""
+    """A function that boots lab hosts from the text of a lab.yml, and returns the directory with their SSH files.
+
+    The hosts are removed at the end of the session.
+    """
     specs: list[Path] = []
 
     def start(text: str) -> Path:

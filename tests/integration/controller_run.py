@@ -53,6 +53,7 @@ def tasks_of_kubespray(directory: Path, playbook: str) -> str:
     )
     call = f"ansible-playbook -i three.k8n.yml k8n.cluster.{playbook}"
     said = activated(directory, f"{call} --syntax-check > /dev/null\n{call} --list-tasks")
-    # Kubespray's own tasks must be listed, not only our task that reports an unusable Kubespray.
+    # Look for a Kubespray task. If Kubespray were unusable, the list would have only this collection's task that
+    # reports the problem.
     assert "preinstall : " in said
     return said

@@ -20,7 +20,7 @@ QUOTA_BYTES = 67108864
 _PACKAGES = ROOT / ".cache" / "etcd"
 _PROGRAMS = ("etcd", "etcdctl")
 _KEY = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256")
-# Based on roles/etcd/templates/etcd-host.service.j2, with a shorter RestartSec.
+# The systemd unit for etcd, based on Kubespray's roles/etcd/templates/etcd-host.service.j2, with a shorter RestartSec.
 _SERVICE = """\
 [Service]
 Type=notify
@@ -88,7 +88,7 @@ class Members:
     def start(self, *hosts: str) -> None:
         """Start members together, and wait until they are ready."""
         for host in hosts:
-            # A unit that failed to start has hit systemd's start limit, so reset it first.
+            # Run reset-failed first, because a unit that failed to start earlier may have hit systemd's start limit.
             self.on(
                 host,
                 "systemctl daemon-reload; systemctl reset-failed etcd 2> /dev/null; systemctl start --no-block etcd",

@@ -48,7 +48,7 @@ class Awx(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         item = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         items = self.lists.setdefault(urlsplit(self.path).path, [])
-        if "id" in item:  # associates an existing object
+        if "id" in item:  # a POST with an id links an existing object
             items.append(item)
             self.send_response(204)
             self.end_headers()
@@ -68,7 +68,7 @@ class Awx(BaseHTTPRequestHandler):
 
 @pytest.fixture
 def awx() -> Iterator[str]:
-    """The URL of a mock AWX that has an inventory and the two job templates."""
+    """The URL of a mock AWX server that has an inventory and the job templates "preflight" and "merge"."""
     there = {
         "organizations": ["Default"], "inventories": ["prod"], "unified_job_templates": ["preflight", "merge"]
     }  # fmt: skip

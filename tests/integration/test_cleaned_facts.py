@@ -57,7 +57,8 @@ OFF = {**ENABLED, "K8N_CLEANED_FACTS": "false"}
         ({}, "jsonfile", 0),
         (OFF, "jsonfile", 0),
         (ENABLED, "jsonfile", 2),
-        # Since ansible-core 2.19 the memory cache returns its own mutable objects, so the patch is off.
+        # Since ansible-core 2.19 the memory cache returns its own mutable objects, so the callback does not patch it
+        # and the expected count is 0.
         (ENABLED, "memory", 2 if LooseVersion(__version__) < LooseVersion("2.19") else 0),
     ],
     ids=["without", "switched off", "with", "with, in memory"],

@@ -39,7 +39,7 @@ QUICK = {"compiled": 1, "collects": True, "searches_basic": False}
 
 
 def seen(folder: Path, settings: dict[str, str], python: str = "/usr/bin/python3") -> Any:
-    """Run the witness module and return what it observed about its Python interpreter."""
+    """Run a test module that inspects its own Python interpreter, and return what the module found."""
     (folder / "library").mkdir()
     (folder / "library" / "witness.py").write_text(WITNESS)
     hosts = f"node1 ansible_connection=local ansible_python_interpreter={python}\n"
@@ -64,7 +64,10 @@ def test_module_utils_are_compiled_only_once_on_the_host_if_the_callback_is_enab
 
 
 def test_module_does_not_import_python_files_from_its_working_directory(tmp_path: Path) -> None:
-    """Pipelining puts the working directory on sys.path; the local connection uses the playbook's directory."""
+    """With pipelining, the module's working directory is on sys.path, so a functools.py there could be imported.
+
+    For the local connection, the working directory is the playbook's directory.
+    """
     (tmp_path / "functools.py").write_text("raise SystemExit('planted')")
     assert seen(tmp_path, {**ENABLED, "ANSIBLE_PIPELINING": "true"}) == QUICK
 

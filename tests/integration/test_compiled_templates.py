@@ -31,7 +31,8 @@ SITE = """\
     - name: Nothing to compile
       ansible.builtin.debug: {msg: plain}
 """
-# Counts the compiled templates that workers saved, and how many of them the main process has not loaded.
+# A callback plugin that prints how many compiled templates Ansible's workers saved, and how many of those the main
+# process has not loaded.
 WITNESS = """\
 import os
 
@@ -97,7 +98,8 @@ ROLES = """\
     - name: The role's
       ansible.builtin.include_role: {name: chosen}
 """
-# Jinja2's own `select` takes the context as its first argument, and that is baked into the compiled code.
+# A role's filter plugin that shadows Jinja2's `select`. Code compiled for the built-in passes the context as the first
+# argument, so it must not be reused for this filter.
 FILTER = """\
 class FilterModule:
     def filters(self):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real runs of the `controller` role: installation from git and PyPI, through a proxy, and atomically."""
+"""Run the `controller` role for real: it must install from git and PyPI, work through a proxy, and be atomic."""
 
 from __future__ import annotations
 
@@ -104,7 +104,7 @@ def prod(
     )  # fmt: skip
     assert ran.code == 0, ran.output[-9000:]
     yield directory, ran
-    # The directory takes half a gigabyte, and pytest would keep the last three.
+    # Delete the directory: it takes half a gigabyte, and pytest keeps the directories of its last three runs.
     shutil.rmtree(directory)
 
 
@@ -120,7 +120,7 @@ def test_proxy_is_used_and_its_password_does_not_leak(prod: tuple[Path, Ran], pr
     if BEHIND_A_PROXY:
         pytest.skip("this machine is behind a proxy itself, through which pip went")
     assert index_host() in proxy.reached
-    # The run used -vvv, so this covers task results and process command lines.
+    # The proxy password must not be printed. The run used -vvv, so the output includes task results and command lines.
     assert "s3cr" not in ran.output
     for path in (directory / ".k8n").rglob("*.json"):
         if "site-packages" not in path.parts:
@@ -141,7 +141,7 @@ def test_installation_byte_compiles_ansible_core_but_not_the_bundled_collections
     prod: tuple[Path, Ran],
 ) -> None:
     (packages,) = (prod[0] / ".k8n/controller/current").glob("venv/lib/python*/site-packages")
-    # No run imports this module, so only the installation can have compiled it.
+    # No playbook run imports ansible.cli.pull, so its .pyc file shows that the installation compiled Ansible's code.
     assert list(packages.glob("ansible/cli/__pycache__/pull.*.pyc"))
     assert not list(packages.glob("ansible_collections/community/**/*.pyc"))
 
@@ -149,7 +149,8 @@ def test_installation_byte_compiles_ansible_core_but_not_the_bundled_collections
 def test_second_run_of_the_controller_playbook_changes_nothing(prod: tuple[Path, Ran]) -> None:
     directory, _ran = prod
     before = tree(directory)
-    # Omit the proxy and the repository, which only affect where files are downloaded from.
+    # Omit the proxy and the repository this time. They only say where to download from, so that must not cause a
+    # reinstall.
     again = controller(directory, kubespray_version=VERSION)
     assert changed(again) == 0
     assert "Install the packages" not in again.tasks()
@@ -204,7 +205,10 @@ def test_activate_sets_the_shell_environment_and_deactivate_restores_it(
 def test_activate_does_not_run_an_executable_named_deactivate(
     prod: tuple[Path, Ran], tmp_path: Path
 ) -> None:
-    """pyenv ships such an executable, and a script run from a venv inherits VIRTUAL_ENV but not the function."""
+    """`activate` must call `deactivate` only if that is a shell function.
+
+    pyenv ships an executable of that name, and a script started from a venv inherits VIRTUAL_ENV but not the function.
+    """
     directory, _ran = prod
     (tmp_path / "deactivate").write_text("#!/bin/sh\necho must be sourced; exit 1\n")
     (tmp_path / "deactivate").chmod(0o755)
@@ -309,7 +313,7 @@ def test_kubespray_can_be_upgraded_in_the_same_directory_and_rolled_back_without
 
     shutil.copytree(small, new)
     (Path(new) / "galaxy.yml").write_text((small / "galaxy.yml").read_text().replace("9.1", "9.2"))
-    # Leftovers of a killed run.
+    # Create a partial installation, as a killed run would leave it.
     (home / "9.2.0-00000000" / "venv").mkdir(parents=True)
     # Upgrade from a shell that has activated the first release, and add ARA.
     said = activated(
@@ -333,7 +337,7 @@ def test_kubespray_can_be_upgraded_in_the_same_directory_and_rolled_back_without
     assert "Create the virtual environment" not in back.tasks()
     assert changed(controller(directory, kubespray_version=old)) == 0
 
-    # `installed` refers to the Kubespray collection that Ansible currently finds.
+    # kubespray_version=installed selects the Kubespray collection that Ansible currently finds.
     said = activated(
         directory,
         "ansible-playbook k8n.cluster.controller -e k8n_dir=copy -e kubespray_version=installed -C",

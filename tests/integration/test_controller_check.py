@@ -116,7 +116,7 @@ def test_node_probe_returns_maxsessions_and_maxstartups_of_the_real_sshd(cluster
     (cluster / "ansible.cfg").write_text(GOOD)
     ran = run("ansible", "ctl", "-m", "k8n.cluster.node_probe", cwd=cluster)
     probe = json.loads(ran.output.partition("=> ")[2])
-    # MaxStartups comes from the lab's image; MaxSessions is sshd's default.
+    # The expected MaxStartups is set in the lab host's image, and MaxSessions is sshd's default.
     assert probe["sshd"] == {
         "max_sessions": 10,
         "max_startups": {"start": 200, "rate": 30, "full": 400},
@@ -132,7 +132,7 @@ def test_each_mistake_in_ansible_cfg_is_reported_with_its_fix(cluster: Path) -> 
     ran = run(
         "ansible-playbook", "k8n.cluster.preflight", cwd=cluster, env={"ANSIBLE_TIMEOUT": "9"}
     )
-    # These findings are only warnings.
+    # preflight succeeds, because all findings for this ansible.cfg are warnings.
     assert ran.code == 0, ran.output[-3000:]
     head, rows = rows_of(report(ran.output))
     assert head.startswith("PREFLIGHT: 1 of 1 host without findings. Found: 9 warnings.")

@@ -41,7 +41,8 @@ def test_kubespray_installs_with_each_supported_python_and_other_pythons_are_ref
     ran = controller(directory, **variables)
     row = f"{python.text:8} {python.path:45} "
     if ran.code:
-        # test_installation_pythons.py covers the exact message and whether the refusal is correct.
+        # The playbook refused this Python. test_installation_pythons.py tests the exact message, and which versions
+        # must be refused.
         assert "runs on Python 3." in ran.output, ran.output[-5000:]
         assert f"found {python.text} ({python.path}" in ran.output
         assert list(tmp_path.iterdir()) == []
@@ -56,7 +57,7 @@ def test_kubespray_installs_with_each_supported_python_and_other_pythons_are_ref
     assert high is not None
     assert low <= python.version[1] <= high
     assert changed(controller(directory, **variables)) == 0
-    # The directory takes half a gigabyte, and pytest would keep many of them.
+    # Delete the installation: each takes half a gigabyte, and pytest would keep one per Python version.
     shutil.rmtree(directory)
     said = next(line for line in ran.output.splitlines() if "To use them in this shell" in line)
     table.append(f"{row}{said.partition(' To use')[0]} {tasks} tasks")

@@ -94,7 +94,8 @@ def test_suggested_commands_install_and_repair_kubespray(tmp_path: Path, reposit
     command(cluster, found["kubespray_missing"][0])
     assert cluster.look() == {}
 
-    # If the running ansible-core is not the one Kubespray needs, the command creates a venv in the directory NAME.
+    # Find where the printed command installed Kubespray. If the running ansible-core is not the one Kubespray needs,
+    # the command creates a cluster directory that is literally called NAME.
     own = cluster.folder if TESTED_CORE_RUNS else cluster.folder / "NAME/.k8n/controller/current"
     installed = own / "collections" / needs.INSTALLED
     (installed / "meta" / "runtime.yml").write_text("requires_ansible: [")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""On the demo's lab hosts: the demo up to Kubespray's own plays, and the input that deploy rejects."""
+"""Test deploy on the hosts of `make demo`: that it reaches Kubespray's plays, and which input it rejects."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ HOSTS = [f"node-10-77-{tail}" for tail in ("1-11", "1-12", "1-13", "2-11", "3-11
 
 @pytest.fixture(scope="module")
 def demo() -> Iterator[None]:
-    """The demo's hosts after prepare. tests/e2e/test_demo.py takes them to Ready nodes."""
+    """Boot the hosts of `make demo` and run the prepare playbook on them, without deploying Kubernetes."""
     ran = run(sys.executable, str(DEMO), "--prepare-only")
     assert ran.code == 0, ran.output[-3000:]
     yield
@@ -48,7 +48,8 @@ def test_prepare_sets_the_hostname_and_makes_sudo_fast(demo: None, host: str) ->
     address = host.removeprefix("node-").replace("-", ".")
     assert on_host(host, "hostname") == host
     assert on_host(host, f"getent hosts {host}").split()[0] == address
-    # Before prepare, the DNS timeout took 20 seconds. The limit leaves room for a busy machine.
+    # Before prepare, sudo waited 20 s for a DNS timeout. The limit of 10 s detects that, and leaves room for a busy
+    # machine.
     assert on_host(host, "timeout 10 sudo -k -n id -u") == "0"
 
 
@@ -135,7 +136,8 @@ def even_inventory(demo: None) -> None:
     "playbook",
     [
         ["k8n.cluster.kubespray"],
-        # The commands of Kubespray's docs/operations/nodes.md for adding and for removing an etcd member.
+        # This case and the next are the commands that Kubespray's docs/operations/nodes.md gives for adding and
+        # removing an etcd member.
         pytest.param(
             [
                 "k8n.cluster.kubespray",
@@ -165,7 +167,7 @@ def test_even_etcd_member_count_is_rejected_unless_the_check_is_waived(playbook:
         in accepted.output
     )
     assert "Kubespray runs with ignore_assert_errors: true" in accepted.output
-    # Kubespray's own check is reached and does not stop the run.
+    # With the waiver, Kubespray reaches its own assertion about the even member count, but does not fail on it.
     name = "kubernetes_sigs.kubespray.validate_inventory : Stop if even number of etcd hosts"
     assert f"TASK [{name}] " in accepted.output
     assert accepted.code == 0, accepted.output[-3000:]

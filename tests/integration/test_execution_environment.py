@@ -51,7 +51,7 @@ def as_here(folder: Path, repository: Path) -> str:
     pip: dict[str, str] = {}
     for line in run("pip", "config", "list").output.splitlines():
         name, value = line.split("=", 1)
-        # pip lists values from the environment first, and they take precedence.
+        # Keep the first value of each option: pip lists values from the environment first, and they take precedence.
         pip.setdefault(name.rpartition(".")[2], value.strip("'"))
     if "cert" in pip:
         shutil.copy(pip["cert"], folder / "ca.crt")
@@ -79,7 +79,7 @@ def lab(boot: Callable[[str], Path]) -> Path:
 def environment(lab: Path) -> dict[str, str]:
     """The environment variables that podman needs on this machine, as detected by the lab."""
     conf = lab.parent / "containers.conf"
-    # The containers share the machine's IPC namespace, and a minimal kernel has no /dev/mqueue.
+    # Create /dev/mqueue, which containers that share the machine's IPC namespace need and a minimal kernel lacks.
     Path("/dev/mqueue").mkdir(exist_ok=True)
     return {"CONTAINERS_CONF": str(conf)} if conf.is_file() else {}
 
@@ -127,9 +127,9 @@ def prod(
 
 
 def navigator(folder: Path, environment: dict[str, str], playbook: str, *options: str) -> Ran:
-    # ansible-navigator would pass these variables into the container.
+    # Unset the ANSIBLE_* variables of the test run, which ansible-navigator would pass into the container.
     without = [f"--unset={name}" for name in os.environ if name.startswith("ANSIBLE_")]
-    # The lab is not reachable from podman's own networks.
+    # Use the host network, because the lab hosts are not reachable from podman's own networks.
     return run(
         "env", *without, "ansible-navigator", "run", playbook, "--container-options=--network=host", *options,
         cwd=folder, env=environment,
@@ -174,7 +174,7 @@ def test_preflight_runs_with_ansible_runner(
 
 @pytest.fixture(scope="module")
 def served(prod: Path, kubespray: Path) -> Iterator[Path]:
-    """The `prod` directory, configured to download from a running mirror with the files and images of tests/e2e."""
+    """The cluster directory `prod`, set up to download from the offline mirror of tests/e2e, which is started here."""
     if missing := _programs.missing_toolchain():
         pytest.skip(missing)
     place = _place.make(print)

@@ -37,7 +37,7 @@ def state(boot: Callable[[str], Path]) -> Path:
 
 @pytest.fixture(scope="module")
 def lab(state: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A working directory with the inventory and settings for those hosts."""
+    """A working directory with the inventory and Ansible settings for the lab hosts of faults.yml."""
     folder = tmp_path_factory.mktemp("faults")
     (folder / "lab.yml").write_text(SPEC)
     write_settings(folder, table.inventory(FAULTS), (state / "vars.yml").read_text() + VARIABLES)
@@ -139,7 +139,7 @@ def test_escape_codes_and_html_from_a_host_are_sanitized_in_terminal_and_html_ou
     ("task", "pipelining"),
     [
         ("Inspect the host", "true"),
-        # Ansible's default.
+        # Without pipelining, which is Ansible's default.
         ("Inspect the host", "false"),
         ("Test the network between the hosts", "true"),
     ],
@@ -148,7 +148,7 @@ def test_killed_preflight_leaves_no_process_socket_or_file_on_the_hosts(
     lab: Path, task: str, pipelining: str, request: pytest.FixtureRequest
 ) -> None:
     if task == "Test the network between the hosts":
-        # The ports to test come from Kubespray's settings.
+        # This task needs Kubespray, because it reads the ports to test from Kubespray's settings.
         request.getfixturevalue("kubespray")
     hosts = list(table.HEALTHY)
     for host in hosts:
@@ -164,7 +164,8 @@ def test_killed_preflight_leaves_no_process_socket_or_file_on_the_hosts(
             return runs_python(namespace)
         return listens(f"{table.SUBNET}.11", KUBELET)
 
-    # Each of these tasks takes only about a second, so a busy machine may miss it. Retry if so.
+    # Try up to five times to catch the task while it runs: it takes only about a second, so the polling may miss it on
+    # a busy machine.
     for _attempt in range(5):
         with (lab / "killed").open("w") as log:
             process = subprocess.Popen(
@@ -213,23 +214,27 @@ def listens(address: str, port: int) -> bool:
         return probe.connect_ex((address, port)) == 0
 
 
-# One of the ports that the hosts test between each other.
+# The kubelet's port, one of those on which preflight listens to test the network between the hosts.
 KUBELET = 10250
-# Lists processes (except those of this query), listening sockets, and files newer than the stamp (except the marker
-# that sudo creates on first use).
+# A shell command that lists what a run may have left on a host: processes (except this command's), listening sockets,
+# and files newer than /run/stamp (except the marker that sudo creates on first use).
 TRACES = (
     "ps -eo user=,args= | grep -vE '^root +(sh -c|ps |grep |sort|\\[|.*sshd)|sshd' | sort; ss -Hlntu | sort; "
     "find /etc /home /root /tmp /var/tmp /var/lib /opt /usr/local /dev/shm /run/user -newer /run/stamp -type f "
     "-not -path '/var/lib/systemd/*' -not -name .sudo_as_admin_successful 2> /dev/null; true"
 )
-# A process on a host exits with its SSH connection or at its own timeout. The longest timeout is 16 s, for the checks
-# of an etcd member (docs/checks.md); the rest is margin for a busy machine. No network link is cut here.
+# How long to wait for preflight's processes on a host to exit after the run is killed. Each exits when its SSH
+# connection closes or at its own timeout. The longest timeout is 16 s (docs/checks.md); the rest is margin for a busy
+# machine.
 REMAINS_SECONDS = 60.0
 
 
 @pytest.fixture(scope="module")
 def cured(looked: Looked, lab: Path, state: Path) -> cures.Cured:
-    """A second preflight, after all fixes are applied. Use it only in the last tests: it removes the faults."""
+    """The result of a second preflight, after all printed fixes have been applied.
+
+    Only the last tests of this file may use this fixture, because it removes the faults from the hosts.
+    """
     return cures.carry_out(FAULTS, looked, state)
 
 
@@ -249,7 +254,8 @@ def test_problems_of_each_host_disappear_after_the_suggested_fixes_are_applied(
     assert set(left) <= not_cured, left
     checks = cured.looked.checks(name)
     for each in set(done) - not_cured:
-        # A fix that changes a setting may cause the check to be skipped.
+        # The check must now pass. If its fix changed a setting, the check may no longer apply, so "skipped" is accepted
+        # too.
         assert checks[each]["status"] in ("passed", "skipped" if done[each].settings else ""), (
             checks[each]
         )

@@ -56,7 +56,8 @@ def test_cluster_directory_works_as_an_inventory_source(
 
     assert run("ansible-inventory", "-i", ".", "--graph", cwd=prod, env=PLAIN).output == wanted
 
-    # Files that Kubespray, this collection, ssh-keygen and editors leave in the directory.
+    # Add the files that Kubespray, this collection, ssh-keygen and editors leave in a cluster directory. Ansible must
+    # not parse them as inventory.
     left = {
         "artifacts/admin.conf": "apiVersion: v1\nkind: Config\n",
         "artifacts/kubectl.sh": "#!/bin/bash\n",
@@ -127,7 +128,8 @@ all:
     document = json.loads((tmp_path / "preflight.json").read_text())
     even = [each for each in document["findings"] if each.get("check") == "even_etcd"]
     assert [each["severity"] for each in even] == ["block"]
-    # The fix must name the group that really determines the members.
+    # The fix must name kube_control_plane, because that is the group that determines the etcd members in this
+    # inventory.
     made = "List only node1, node2 and node3 in the inventory group kube_control_plane"
     assert any(made in str(each) for each in document["fixes"])
 
@@ -231,7 +233,8 @@ AUDIT = ROOT / "tests/unit/plugins/plugin_utils/_kubespray/assertions/audit_tree
 def test_audit_reports_failing_kubespray_assertions_that_cannot_be_waived(
     tmp_path: Path, kubespray: Path
 ) -> None:
-    # run_once checks use the variables of the first host.
+    # The values for Kubespray's run_once assertions are on the first host, because those assertions see only its
+    # variables.
     hosts = {
         "first": {
             "kubelet_static_pod_path": "/etc/k8s",
@@ -423,7 +426,10 @@ AS_USER = ", ansible_user: user"
 
 
 def ways(folder: Path, *words: str) -> set[str]:
-    """Run a playbook with a fake ssh, and return the routes it tried: "directly", "bastion" or "ours"."""
+    """Run a playbook with a fake ssh, and return how it tried to connect to the hosts.
+
+    Each item is "directly", "bastion" (through the inventory's bastion host) or "ours" (through the user's ProxyJump).
+    """
     (folder / "ssh").write_text(FAKE_SSH)
     (folder / "ssh").chmod(0o755)
     log = folder / "ssh.log"
@@ -455,7 +461,7 @@ def test_ssh_goes_through_the_bastion_unless_the_host_sets_its_own_proxyjump(
 def test_delegate_outside_the_limit_is_reached_through_the_bastion(
     tmp_path: Path, kubespray: Path
 ) -> None:
-    """snapshot and renew delegate to a control plane host in this way."""
+    """The snapshot and renew playbooks rely on this when they delegate to a control plane host outside --limit."""
     inventory = yaml.safe_load(BEHIND % ("", AS_USER))
     inventory["all"]["children"]["kube_node"]["hosts"]["node2"] = {"ansible_host": "127.0.1.12"}
     (tmp_path / "hosts.yaml").write_text(yaml.safe_dump(inventory))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make each of Kubespray's checks fail, and assert that the audit and the real Kubespray agree on the result."""
+"""Make each of Kubespray's assertions fail, and check that k8n.cluster.audit predicts Kubespray's real result."""
 
 from __future__ import annotations
 
@@ -141,7 +141,8 @@ class Both:
                 wrong.append(
                     f"{gate['id']}: Kubespray ran it, the audit says that it does not apply"
                 )
-            # The audit's "passes" may refer to a host that an earlier check has stopped in Kubespray.
+            # Report a skipped assertion only if every host that failed in Kubespray reached it. Otherwise the audit's
+            # "passes" may refer to a host that an earlier assertion stopped.
             complete = not stopped - there.keys()
             if gate["state"] == "passes" and complete and set(counted) == {"not_run"}:
                 wrong.append(f"{gate['id']}: Kubespray skipped it, the audit says that it passes")
@@ -200,7 +201,7 @@ def test_audit_predicts_which_per_host_assertions_of_kubespray_fail(
         expected[gate] = [name]
     both = Both(lab, kubespray, tmp_path, inventory(hosts))
     ids = {gate["id"] for gate in both.gates}
-    # Some checks are not in every version.
+    # Ignore the assertions that the Kubespray version under test does not have.
     expected = {gate: names for gate, names in expected.items() if gate in ids}
     wrong, compared = both.disagreements()
     assert not wrong, "\n".join(wrong)
@@ -214,7 +215,8 @@ def test_audit_predicts_which_per_host_assertions_of_kubespray_fail(
     note(version, dict.fromkeys(expected, "stops there, as said"))
 
 
-# Each run takes 20 seconds. `nox -s gates` does all of them; the slow integration tests do only the first six.
+# The assertions that each need a separate playbook run, of 20 seconds. `nox -s gates` tests all of them; the slow
+# integration tests only the first six.
 RUNS = list(TRIPS["runs"])
 if os.environ.get("K8N_GATES") != "all":
     RUNS = RUNS[:6]
@@ -267,7 +269,8 @@ def test_audit_and_kubespray_agree_that_no_assertion_fails_on_healthy_hosts(
     switched = [gate for gate in both.gates if not gate["fixed"]]
     assert [gate["id"] for gate in switched if gate["state"] == "unknown"] == []
     ids = [gate["id"] for gate in switched]
-    # trips.yml must list every check that can be disabled, either with a way to fail it or as unreachable.
+    # trips.yml must list every Kubespray assertion that can be disabled, either with variables that make it fail or
+    # under `unreachable`.
     assert [gate for gate in ids if not any(gate in part for part in TRIPS.values())] == []
     note(
         version, {gate: TRIPS["unreachable"][gate] for gate in ids if gate in TRIPS["unreachable"]}
@@ -276,7 +279,7 @@ def test_audit_and_kubespray_agree_that_no_assertion_fails_on_healthy_hosts(
         print(f"\n\n{table()}")
 
 
-# Only in older Kubespray releases, which still have the dashboard.
+# The ids of assertions that exist only in older Kubespray releases, which still include the Kubernetes dashboard.
 _OLDER = {"stop_if_rbac_is_not_enabled_when_dashboard_is_enabled"}
 
 

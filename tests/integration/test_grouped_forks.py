@@ -15,7 +15,8 @@ from conftest import play, run
 HOSTS = "node[1:5] ansible_connection=local ansible_python_interpreter=/usr/bin/python3\n"
 ENABLED = {"ANSIBLE_CALLBACKS_ENABLED": "k8n.cluster.grouped_forks"}
 SWITCHED_OFF = {**ENABLED, "K8N_GROUPED_FORKS": "false"}
-# Logs the main process's steps in order: a host's number when its variables are ready, and F for a fork.
+# A callback plugin that logs what Ansible's main process does, in order: a host's number when that host's variables are
+# ready, and F when a worker is forked.
 WITNESS = """\
 import os
 
@@ -51,7 +52,7 @@ ONE_BY_ONE = "1F2F3F4F5F"
         (ENABLED, "", "throttle: 2,", ONE_BY_ONE),
         (ENABLED, "strategy: free,", "", ONE_BY_ONE),
         ({**ENABLED, "ANSIBLE_FORKS": "1"}, "", "", ONE_BY_ONE),
-        # Whether the last two hosts are grouped depends on when the first workers exit.
+        # Accept two orders, because hosts 4 and 5 are forked together only if two earlier workers have already exited.
         ({**ENABLED, "ANSIBLE_FORKS": "3"}, "", "", "123FFF(45FF|4F5F)"),
     ],
     ids=["without", "switched off", "with", "serial", "once", "throttle", "free", "1 fork", "3 forks"],
@@ -161,7 +162,7 @@ def test_redo_in_the_ansible_debugger_works_with_the_callback_enabled(tmp_path: 
     site = f"[{{hosts: all, gather_facts: false, debugger: on_failed, tasks: [{task}]}}]"
     (tmp_path / "site.yml").write_text(site)
     (tmp_path / "typed").write_text("task_vars['fixed'] = 1\nredo\n")
-    # Ansible would wait forever for a worker whose fork is still deferred.
+    # Use a timeout: if the callback kept deferring the fork for the debugger's `redo`, Ansible would wait forever.
     command = "timeout 300 ansible-playbook -i hosts site.yml < typed"
     ran = run("sh", "-c", command, cwd=tmp_path, env=ENABLED)
     assert (ran.code, ran.output.count("All assertions passed")) == (0, 5), ran.output

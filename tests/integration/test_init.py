@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 from conftest import Ran, run
 
-# Overrides the generated ansible.cfg, whose stdout callback is meant for interactive use.
+# Use Ansible's default output. The ansible.cfg that init writes selects a progress display for interactive use.
 PLAIN = {"ANSIBLE_STDOUT_CALLBACK": "default"}
 LAB = """\
 name: init
@@ -97,7 +97,8 @@ def test_ansible_reads_the_generated_inventory_and_config(made: tuple[Path, Ran]
     directory = made[0]
     graph = run("ansible-inventory", "--graph", "kube_node", cwd=directory, env=PLAIN)
     assert graph.output == "@kube_node:\n  |--node-10-91-1-2\n  |--node-10-91-1-3\n"
-    # This also works from another directory, because paths in ansible.cfg are relative to the file.
+    # Run ansible-config from another directory, to show that the paths in ansible.cfg are resolved relative to that
+    # file.
     dump = run(
         "ansible-config", "dump", "--only-changed", "--type", "all", "--format", "json",
         cwd=Path("/"), env={**PLAIN, "ANSIBLE_CONFIG": str(directory / "ansible.cfg")},
@@ -205,7 +206,7 @@ def test_host_keys_are_trusted_on_first_use_and_a_changed_key_is_rejected(
     assert f"  ssh-keygen -R 10.91.1.2 -f '{known_hosts}'\n" in ran.output
     assert contents(directory) == before
 
-    # Alternatively, supply the lab's known_hosts file.
+    # The second way to get host keys: pass an existing known_hosts file to init in k8n_known_hosts.
     known_hosts.write_text("")
     ran = init(directory, kubespray_version="v2.31.0", k8n_known_hosts=str(state / "known_hosts"))
     assert ran.code == 0, ran.output
@@ -264,7 +265,8 @@ def test_init_with_a_newer_kubespray_updates_only_files_that_the_user_did_not_ed
     assert "+# kube_vip_bgp_sourceip:" in checked.output
     assert addons.read_text() == text
 
-    # The version is unchanged, so nothing is fetched and only the remaining problems are reported.
+    # Run init again with the same version and an unusable source. It must fetch nothing, and report only the problems
+    # that remain.
     again = init(prod, kubespray_version="v2.31.0", k8n_kubespray_source="/")
     assert "changed=0" in again.output
     assert "ingress_nginx_enabled " in again.output
@@ -277,7 +279,7 @@ def test_init_with_a_newer_kubespray_updates_only_files_that_the_user_did_not_ed
     assert "ingress_nginx" not in addons.read_text()
     (backup,) = addons.parent.glob("addons.yml.*~")
     assert backup.read_text() == text
-    # Ansible ignores the backup file.
+    # Ansible must not load the backup file, which still has the removed variable ingress_nginx_enabled.
     shown = run("ansible-inventory", "--host", "node-10-91-1-2", cwd=prod, env=PLAIN)
     assert "helm_enabled" in shown.output
     assert "ingress_nginx_enabled" not in shown.output

@@ -24,7 +24,7 @@ def many_addresses(boot: Callable[[str], Path]) -> Path:
     """One real host with the addresses of all nodes, so that each address is local and answers pings."""
     state = boot(f"name: gates\nhosts:\n  - {{name: g1, address: {ADDRESS}}}\n")
     addresses = " ".join(f"10.96.1.{last}" for last in range(3, 253))
-    # All nodes share one SSH connection, which sshd limits to ten sessions by default.
+    # Raise sshd's MaxSessions: all nodes share one SSH connection, which allows only ten sessions by default.
     command = (
         f"for a in {addresses}; do sudo ip addr add $a/24 dev eth0; done; "
         "echo MaxSessions 100 | sudo tee /etc/ssh/sshd_config.d/05-gates.conf; sudo systemctl reload ssh"
@@ -33,14 +33,14 @@ def many_addresses(boot: Callable[[str], Path]) -> Path:
     return state
 
 
-# Below 50 nodes, `auto` equals `stacked`. From 50 nodes the three etcd members are no longer workers, and from 200
-# nodes neither is the control plane.
+# Test cases as (number of nodes, layout, expected number of workers). Below 50 nodes, `auto` equals `stacked`. From 50
+# nodes the three etcd members are no longer workers, and from 200 nodes neither is the control plane.
 LAYOUTS = [
     *((nodes, "stacked", nodes) for nodes in (1, 2, 3, 4, 8)),
     pytest.param(50, "auto", 47, marks=pytest.mark.slow),
 ]
 if os.environ.get("K8N_GATES") == "all":
-    # Takes five minutes on two cores.
+    # The 200-node case runs only on request, because it takes five minutes on two cores.
     LAYOUTS.append((200, "auto", 196))
 
 
@@ -54,7 +54,7 @@ def test_kubesprays_assertions_pass_on_inventories_generated_by_ip_list(
     variables = tmp_path / "group_vars" / "all"
     variables.mkdir(parents=True)
     login = (many_addresses / "vars.yml").read_text()
-    # preinstall requires name servers, which the lab's hosts do not have.
+    # Add a dummy name server: Kubespray's preinstall role requires one, and the lab hosts have none.
     (variables / "login.yml").write_text(login + "upstream_dns_servers: [192.0.2.53]\n")
     ran = run(
         "ansible-playbook", "-i", "nodes.k8n.yml", str(GATES), "--tags", "asserts", "-f", "8",
@@ -64,7 +64,7 @@ def test_kubesprays_assertions_pass_on_inventories_generated_by_ip_list(
     )  # fmt: skip
     assert ran.code == 0, ran.output[-3000:]
     checked = hosts_ok_by_task(ran.output)
-    assert checked["validate_inventory : Stop if even number of etcd hosts"] == 1  # run_once
+    assert checked["validate_inventory : Stop if even number of etcd hosts"] == 1  # a run_once task
     for gate, hosts in (
         ("Stop if ip var does not match local ips", nodes),
         ("Stop if access_ip is not pingable", nodes),

@@ -13,7 +13,8 @@ from conftest import play
 
 HOSTS = "node[1:2] ansible_connection=local\n"
 ENABLED = {"ANSIBLE_CALLBACKS_ENABLED": "k8n.cluster.loaded_filters,k8n.cluster.compiled_templates"}
-# Tells whether the worker inherited the plugin from the main process.
+# A test plugin whose filter `origin` returns "inherited" if Ansible's main process imported it, and "own" if the worker
+# did.
 PLUGIN = """\
 import itertools, os
 

@@ -77,7 +77,7 @@ def on(host: str, *command: str) -> str:
 
 
 def remains() -> list[str]:
-    """Return the agent processes and listening sockets that are left on any host."""
+    """Return the Python processes and listening sockets that peer_probe has left on any host."""
     command = "ss -Hlntup | grep python; pgrep -a python3; true"
     return [
         f"{host}: {line}" for host in HOSTS for line in on(host, "sh", "-c", command).splitlines()
@@ -144,7 +144,7 @@ def test_clock_port_and_mtu_checks_pass_between_healthy_hosts(work: Path) -> Non
     assert {name: set(row) for name, row in found["rtt_ms"].items()} == {
         "m1": {"m2", "m3"}, "m2": {"m1", "m3"}, "m3": {"m1", "m2"},
     }  # fmt: skip
-    # All lab hosts share this machine's clock.
+    # The measured clock offsets must be within their error bounds, because all lab hosts share this machine's clock.
     assert all(abs(each["offset_s"]) <= each["error_s"] for each in found["clock"].values())
     assert found["sample"] == {
         "hubs": 3, "workers": 3, "neighbours": 3, "pairs": 30, "possible_pairs": 30,
@@ -192,7 +192,7 @@ def test_blocked_port_low_mtu_and_failed_agent_are_each_reported_on_the_affected
         "TCP 2380 (etcd peers) on this host (10.104.1.12) cannot be reached from m3: no response, possibly because a "
         "firewall drops the packets."
     ]
-    # The fix is generic, because peer_probe was not given the host's firewall rules.
+    # The fix names no firewall command, because this test does not pass the host's firewall rules to peer_probe.
     assert found["hosts"]["m2"]["problems"][0]["fix"] == (
         "Allow 2380/tcp from 10.104.2.11 to 10.104.1.12 in security groups, in routers and firewalls on the path, "
         "and in the firewall of m2. To find where, capture these ports on m2 with tcpdump during "
@@ -228,7 +228,7 @@ def workers_of(process: int) -> list[int]:
 def test_killing_ansible_playbook_leaves_no_network_test_agent_on_the_hosts(
     work: Path, also_the_worker: bool
 ) -> None:
-    """The run is killed while it waits for a paused host and the agents on the other hosts are listening."""
+    """Kill the run while peer_probe waits for a paused host and its agents on the other hosts are listening."""
     write(work, timeout=300)
     subprocess.run(["podman", "pause", "k8n-peers-w2"], check=True, stdout=subprocess.DEVNULL)
     try:
@@ -238,7 +238,8 @@ def test_killing_ansible_playbook_leaves_no_network_test_agent_on_the_hosts(
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,
         )
-        # No deadline is needed: the run's own timeout for the paused host ends this loop, even on a busy machine.
+        # Wait until the agent on m1 listens. No deadline is needed, because the run's own timeout for the paused host
+        # ends this loop.
         while "2380" not in on("m1", "ss", "-Hlnt"):
             assert process.poll() is None, "it ended before"
             time.sleep(0.1)
@@ -249,7 +250,8 @@ def test_killing_ansible_playbook_leaves_no_network_test_agent_on_the_hosts(
         process.wait()
     finally:
         subprocess.run(["podman", "unpause", "k8n-peers-w2"], check=True, stdout=subprocess.DEVNULL)
-    # Well below the agent's idle timeout, so that the timeout cannot be the reason why the agents exit.
+    # Wait only half of the agents' idle timeout, so that they must have exited because of the kill and not that
+    # timeout.
     deadline = time.monotonic() + IDLE_SECONDS / 2
     while (left := remains()) and time.monotonic() < deadline:
         time.sleep(0.5)
@@ -289,7 +291,7 @@ def test_preflight_with_limit_contacts_only_those_hosts_and_lists_the_others_as_
     )
     assert left_out in ran.output
     assert {host for host in HOSTS if logins(host) > before[host]} == {"w1"}
-    # The latency is low here; the next test covers high latency.
+    # This test adds no latency, so ssh_high_rtt must pass. The next test covers high latency.
     assert report["hosts"][0]["checks"]["ssh_high_rtt"]["status"] == "passed"
     # A check between hosts must not pass when only one host was tested.
     assert report["hosts"][0]["checks"]["port_blocked"]["status"] in ("skipped", "unknown")

@@ -24,11 +24,11 @@ ARGUMENTS = [
     "--disable-component-update", "--disable-sync",
 ]  # fmt: skip
 Open = Callable[..., Page]
-# Shown for a pair of hosts that was not measured.
+# The en dash that the report page shows for a pair of hosts that was not measured.
 GAP = "\u2013"
-# Upper bound for the grid rows in the DOM on a screen 720 pixels high, for any number of hosts.
+# The most rows of the host grid that may be in the DOM on a screen 720 pixels high, however many hosts there are.
 MOST_ROWS = 80
-# Counts the elements that are added to the page from now on.
+# JavaScript that starts counting the elements added to the page, separately for the host grid and the rest.
 COUNT_WHAT_IS_MADE = """() => {
   window.made = { grid: 0, elsewhere: 0 };
   new MutationObserver((changes) => changes.forEach(({ target, addedNodes }) => {
@@ -263,7 +263,8 @@ def test_filtering_500_hosts_renders_only_the_visible_rows(opened: Open) -> None
     page.locator("#by-check").select_option("check_7")
     assert page.locator("#grid thead span").all_inner_texts() == ["check_7"]
     made = page.evaluate("window.made")
-    # The grid is rendered four times, each with a header, the visible rows, and spacers for the hidden rows.
+    # The four filter changes above each render the grid once. A rendering may add only the visible rows, a header and
+    # two spacers.
     assert 4 < made["grid"] < 4 * (MOST_ROWS + 3)
     assert made["elsewhere"] == 0
 

@@ -130,7 +130,7 @@ def test_failing_run_prints_a_short_summary_to_a_pipe_and_full_details_to_the_lo
     output = ran.output.replace(
         "[WARNING]: Could not match supplied host pattern, ignoring: nothing_here\n", ""
     )
-    # Remove the status line that is printed every 30 s, which a run on a busy machine can reach.
+    # Ignore the periodic status line: it is printed every 30 s, and a run on a busy machine can last that long.
     assert re.sub(r"(?m)^\d+/\d+ \| .*\n", "", stable(output, folder)) == PLAIN
     assert ran.code == 2
 
@@ -304,7 +304,7 @@ def test_terminal_shows_a_live_status_line_and_from_the_second_run_a_time_estima
     shown = "\n".join(ran.bottoms)
     assert " | In batches > handler web : Restart" in shown
     assert " | try 1 of 2 on node" in shown
-    assert "left" not in shown  # no estimate without an earlier run
+    assert "left" not in shown  # a first run has no earlier timings to estimate from
 
     again = at_terminal(["ansible-playbook", "site.yml"], folder)
     assert re.search(r"^\d+/14 \| \d+:\d\d ~\d+:\d\d left \| ", "\n".join(again.bottoms), re.M)
@@ -339,7 +339,8 @@ def test_prompts_and_ctrl_c_work_on_a_terminal(folder: Path) -> None:
             [("Your name:", "Ann\r"), ("Go on?:", "\r"), ("3 busy | Ask > Sleep", "\x03")],
             columns=200,
         )
-        # Ctrl-C also reaches the workers. On a busy machine Ansible may see a dead worker before its own signal.
+        # Retry if Ansible noticed a dead worker before its own SIGINT. Ctrl-C also reaches the workers, so that can
+        # happen on a busy machine.
         if "A worker was found in a dead state" not in "\n".join(ran.screen):
             break
     assert ran.code == 99
@@ -357,7 +358,7 @@ def test_prompts_and_ctrl_c_work_on_a_terminal(folder: Path) -> None:
 def test_live_status_line_is_not_shown_if_the_ci_environment_variable_is_set(folder: Path) -> None:
     (folder / "site.yml").write_text(GOES_ON.replace("test -e", "echo"))
     ran = at_terminal(["ansible-playbook", "site.yml"], folder, env={"CI": "true"}, columns=200)
-    # A busy machine reaches the status line that is printed every 30 s.
+    # Ignore the periodic status line: it is printed every 30 s, and a run on a busy machine can last that long.
     screen = [line for line in ran.screen if not re.match(r"\d+/\d+ \| (?!0:[0-2])", line)]
     assert stable("\n".join(screen), folder) == (
         "PLAY 1 of 1: One after the other  1/3  0:00\n\n"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Batches on two remote runners, one of which dies in the middle of its batch."""
+"""Run preflight in batches of hosts on two remote runner machines, one of which dies during its batch."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ def install(host: str, site: Path, playbook: str) -> None:
 
 
 def site_packages(folder: Path, python: str) -> Path:
-    """Install the local versions of ansible-core and ansible-runner into `folder`, for the runners' Python."""
+    """Install this machine's versions of ansible-core and ansible-runner into `folder`, for Python version `python`."""
     wanted = [f"{name}=={version(name)}" for name in ("ansible-core", "ansible-runner")]
     done = run(
         sys.executable, "-m", "pip", "install", "-q", "--target", str(folder), "--python-version", python,
@@ -82,7 +82,8 @@ def test_batched_preflight_gives_the_same_report_as_a_single_run_even_if_a_runne
     state = boot(LAB)
     python = on("r1", "python3", "-c", "import sys; print('%d.%d' % sys.version_info[:2])")
     site = site_packages(tmp_path / "site", python)
-    # SIGKILL simulates a power loss: after any other signal, ansible-runner still sends its partial results.
+    # Make the runner r1 kill its ansible-runner with SIGKILL, like a power loss. After any other signal, ansible-runner
+    # would still send its partial results.
     install("r1", site, "pkill -KILL -f ansible_runner")
     module = f"PYTHONPATH={LIBRARIES} exec python3 -m"
     install("r2", site, f'echo "$*" >> /tmp/argv; {module} ansible playbook "$@"')
@@ -121,5 +122,5 @@ def test_batched_preflight_gives_the_same_report_as_a_single_run_even_if_a_runne
     argv = on("r2", "cat", "/tmp/argv")
     assert argv.count("k8n.cluster.preflight") == 2
     assert SECRET not in argv
-    # The files sent to the runner are deleted after the batch.
+    # The runner r2 must have deleted the files that it was sent, such as the inventory.
     assert on("r2", "find", "/tmp", "-name", "hosts.yml") == ""

@@ -25,7 +25,7 @@ HINT = (
 
 @pytest.fixture
 def machine(tmp_path: Path) -> Path:
-    """A directory with a minimal checkout of this collection, its venv, and an empty HOME."""
+    """A directory that simulates a new machine: a minimal checkout of this collection, a venv, and an empty HOME."""
     if (EVERYWHERE / KUBESPRAY).is_dir():
         pytest.skip(f"Kubespray is in {EVERYWHERE}, so setup installs none")
     version = "plugins/plugin_utils/_kubespray/collection.py"
@@ -72,7 +72,7 @@ def setup(machine: Path, web: str = "/nowhere", **environment: str) -> Ran:
 
 
 def found(machine: Path) -> tuple[str, Path]:
-    """Return the name of the checkout that Kubespray was installed from, and the repository that the tests use."""
+    """Return the name of the fake checkout that was installed, and the target of .cache/kubespray.git."""
     cache = machine / "k8n" / ".cache"
     readme = cache / "collections" / KUBESPRAY / "README.md"
     return readme.read_text(), (cache / "kubespray.git").resolve()
@@ -85,10 +85,10 @@ def test_kubespray_is_installed_from_k8n_kubespray_checkout(
     first = setup(machine, K8N_KUBESPRAY_CHECKOUT=str(mine))
     assert first == Ran(0, f"setup: installing Kubespray {VERSION} from {mine}\n")
     assert found(machine) == ("mine", mine)
-    # The choice persists in later runs without the variable.
+    # A later run without K8N_KUBESPRAY_CHECKOUT keeps using the same checkout.
     assert setup(machine) == Ran(0, "")
     assert found(machine) == ("mine", mine)
-    # The installed collection is kept, but the tests use the newly named repository.
+    # Naming another checkout changes the .cache/kubespray.git link, but does not reinstall the Kubespray collection.
     assert setup(machine, K8N_KUBESPRAY_CHECKOUT=str(other)) == Ran(0, "")
     assert found(machine) == ("mine", other)
 
@@ -124,7 +124,7 @@ def test_setup_fetches_kubespray_from_github_if_there_is_no_local_copy(
     ran = setup(machine, web=str(checkout("web", VERSION)))
     assert ran.code == 0, ran.output
     assert found(machine) == ("web", machine / "k8n" / ".cache" / "kubespray.git")
-    # Later runs need only the cached copy.
+    # A later run must work without the remote repository, from the clone in .cache.
     shutil.rmtree(machine / "web")
     assert setup(machine) == Ran(0, "")
 
@@ -136,7 +136,7 @@ def test_failed_kubespray_fetch_prints_a_working_hint_to_use_a_local_checkout(
     assert ran.code == 0
     assert "\nsetup: Kubespray's repository could not be fetched: " in ran.output
     assert ran.output.endswith(HINT)
-    # Follow the hint.
+    # Follow the printed hint, which is to set K8N_KUBESPRAY_CHECKOUT to a local checkout.
     mine = checkout("mine", VERSION)
     assert setup(machine, K8N_KUBESPRAY_CHECKOUT=str(mine)).code == 0
     assert found(machine) == ("mine", mine)
@@ -151,7 +151,7 @@ def test_kubespray_in_the_users_collections_is_not_installed_again(machine: Path
     assert not (machine / "k8n" / ".cache" / "collections" / KUBESPRAY).exists()
 
 
-# As in `make test`, the session runs in a nested nox.
+# A noxfile whose session `outer` starts a second nox for the session with the skipped tests, as `make test` does.
 NOXFILE = """\
 import sys
 from pathlib import Path

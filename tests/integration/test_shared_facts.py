@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run an audit in batches on ansible-runner workers that share facts through Redis or a shared directory.
+"""Run k8n.cluster.audit in batches of hosts on ansible-runner workers that share a fact cache.
 
-The workers are local processes with only the files that they are sent; one is reached over Receptor. Batches of
-Kubespray itself also share their facts.
+The cache is Redis or a shared directory. The workers are local processes with only the files that they are sent; one is
+reached over Receptor. Another test runs Kubespray itself in batches that share facts.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ hosts:
   - {name: n1, address: 10.97.3.11}
   - {name: n2, address: 10.97.3.12}
 """
-# The `ip` of n2 is wrong, which only the facts of n2 can reveal.
+# An inventory in which the `ip` variable of n2 is wrong. The audit can detect that only if it has the facts of n2.
 INVENTORY = """\
 [kube_control_plane]
 n1 ansible_host=10.97.3.11
@@ -48,7 +48,7 @@ BIN = Path(sys.executable).parent
 
 @pytest.fixture(scope="module")
 def prod(boot: Callable[[str], Path], tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A cluster directory."""
+    """A minimal cluster directory for the two lab hosts."""
     state, here = boot(LAB), tmp_path_factory.mktemp("prod")
     for name in (".k8n", "group_vars"):
         (here / name).mkdir()
@@ -81,7 +81,7 @@ def worker(prod: Path) -> list[str]:
 
 
 def in_batches(prod: Path, runner: list[str], plugin: str, connection: str) -> str:
-    """Run the audit in batches with this fact cache, and return the output, including that of the merge."""
+    """Run the audit in batches with the fact cache `plugin`. Return the output of the batches and of their merge."""
     cache = {"ANSIBLE_CACHE_PLUGIN": plugin, "ANSIBLE_CACHE_PLUGIN_CONNECTION": connection}
     given = {
         "k8n_batch_playbook": "k8n.cluster.audit",
@@ -120,7 +120,8 @@ def test_batched_audit_with_a_redis_fact_cache_gives_the_same_result_as_a_single
     port = str(free_port())
     client = ["redis-cli", "-p", port, "--no-auth-warning", "-a", SECRET]
     server = ["--bind", "127.0.0.1", "--port", port, "--requirepass", SECRET, "--save", ""]
-    # Debian's redis-server is a link to this binary. The redis-server package would start a service on this machine.
+    # Run Redis through a link to redis-check-rdb, which is the same binary. That avoids the redis-server package, which
+    # would start a service on this machine.
     program = tmp_path / "redis-server"
     program.symlink_to("/usr/bin/redis-check-rdb")
     with started(str(program), *server, ready=[*client, "ping"]):
@@ -142,12 +143,14 @@ def test_batched_audit_with_a_jsonfile_fact_cache_gives_the_same_result_as_a_sin
 
 @pytest.mark.slow
 def test_kubespray_batch_can_use_the_facts_gathered_by_other_batches(prod: Path) -> None:
-    # Add k8s_cluster, as ip_list does: Kubespray looks in this group for hosts outside the limit.
+    # Add the group k8s_cluster, as the ip_list plugin does, because Kubespray looks there for the hosts outside
+    # --limit.
     group = "[k8s_cluster:children]\nkube_control_plane\nkube_node\n"
     (prod / "right").write_text(INVENTORY.replace(" ip=10.97.3.99", "") + group)
     given = ("-e", "k8n_batch_playbook=k8n.cluster.kubespray k8n_batches_dir=limited")
     assert run("ansible-playbook", "-i", "right", "k8n.cluster.batches", *given, cwd=prod).code == 0
-    # Run only the checks, since these hosts cannot download. Disable the resolv.conf check, which needs other tags.
+    # Run only Kubespray's assertions, since these hosts cannot download. Disable the one about resolv.conf, which needs
+    # tasks with other tags.
     checks = ("-b", "--tags", "asserts", "-e", '{"disable_host_nameservers": true}')
     first = json.loads((prod / "limited/batches.json").read_text())["batches"][0]["command"]
     alone = run(*first, *checks, cwd=prod)

@@ -55,7 +55,8 @@ def test_up_prompts_for_settings_only_on_the_first_run_and_stops_if_preflight_fa
     assert written["vars"] == {"all": {"ansible_user": "server", "ansible_port": 22}}
     assert "10.94.1.3 ssh-ed25519 " in (directory / "known_hosts").read_text()
     assert stat.S_IMODE(directory.stat().st_mode) == 0o700
-    # `up` starts a second ansible-playbook with its own callback, whose exit status ends the first run.
+    # `up` hands over to a second ansible-playbook process. Its output must appear on the screen, and `up` must exit
+    # with its status.
     assert "Continuing with: ansible-playbook" in screen
     assert "FAILED after " in screen
     assert "download_unreachable" in screen

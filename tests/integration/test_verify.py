@@ -47,7 +47,7 @@ interpreter_python = auto_silent
 pipelining = true
 """
 SECRET = "LS0tLS1CRUdJTiBTRUNSRVQ="
-# In the format that kubeadm writes.
+# A sample admin.conf, in the format that kubeadm writes.
 ADMIN_CONF = f"""\
 apiVersion: v1
 clusters:
@@ -85,12 +85,12 @@ while True:
     question, address = asked.recvfrom(512)
     asked.sendto(question[:2] + bytes([129, 128, 0, 1, 0, 1, 0, 0, 0, 0]) + question[12:], address)
 """
-# The checks that are unknown on every host, because no kubelet has joined.
+# The checks that must report "unknown" on every host because no kubelet has joined, each with the expected reason.
 NO_KUBELET = dict.fromkeys(
     ("kubelet_without_api_server", "kubelet_refused"),
     "there is no kubelet.conf on this host.",
 )
-# These tests must pass whether or not Kubespray is installed.
+# The additional check that reports "unknown" if Kubespray is not installed. These tests must pass in both cases.
 NO_KUBESPRAY = (
     {}
     if installed_kubespray()
@@ -164,7 +164,7 @@ def members(state: Path, tmp_path_factory: pytest.TempPathFactory) -> Members:
     control_plane = {
         "etc/kubernetes/admin.conf": ADMIN_CONF,
         "usr/local/bin/kubectl": KUBECTL,
-        # Port 0 disables the health endpoint.
+        # Port 0 disables the health endpoint of these components, which do not run on the test hosts.
         "etc/kubernetes/manifests/kube-scheduler.yaml": "    - --secure-port=0\n",
         "etc/kubernetes/manifests/kube-controller-manager.yaml": "    - --secure-port=0\n",
         **{f"opt/answers/{name}": json.dumps(answer) for name, answer in answers().items()},
@@ -225,7 +225,7 @@ def verify(cluster: Path, *arguments: str) -> Ran:
 
 
 def said(cluster: Path, status: str) -> dict[str, dict[str, str]]:
-    """Return the messages of the checks with this status in the report, keyed by place and check."""
+    """Return the messages of the checks that have `status` in verify's report, keyed by host and then by check id."""
     document = json.loads((cluster / "reports" / "verify.json").read_text())
     found: dict[str, dict[str, str]] = {}
     for place in [*document["others"], *document["hosts"]]:
@@ -248,7 +248,7 @@ def test_etcd_member_that_never_started_is_reported_although_kubesprays_health_c
         f"ETCDCTL_KEY=/{CERTIFICATES}/admin-ver1-key.pem ETCDCTL_ENDPOINTS="
         + ",".join(f"https://{address}:2379" for address in HOSTS.values())
     )
-    # This does not raise: Kubespray considers two of three members healthy.
+    # Kubespray's own health check succeeds although one of the three members is down. verify must fail.
     members.on("ver1", f"env {tls} bash -c {shlex.quote(KUBESPRAYS_TEST)}")
 
     ran = verify(cluster)
@@ -278,7 +278,8 @@ def test_healthy_cluster_has_no_findings(whole: Members, cluster: Path) -> None:
 
     assert ran.code == 0, ran.output[-3000:]
     assert "\nVERIFY: 3 of 3 hosts without findings.\n" in ran.output
-    # No kubelet has joined, no container runtime has an image, and there is no state file.
+    # Some checks are unknown or skipped here, because no kubelet has joined, no image is present and there is no state
+    # file.
     assert said(cluster, "unknown") == dict.fromkeys(HOSTS, NO_KUBELET | NO_KUBESPRAY)
     off = "k8n_verify_workload is false."
     assert f"\nTraffic was not tested: {off}\n" in ran.output
@@ -358,7 +359,7 @@ def test_etcd_member_missing_from_the_inventory_is_reported(cluster: Path) -> No
 
 @pytest.mark.usefixtures("whole")
 def test_verify_fails_if_all_hosts_became_unreachable_in_earlier_plays(cluster: Path) -> None:
-    """In this case Ansible continues with empty plays, and its recap shows failed=0."""
+    """Once all hosts are unreachable, Ansible skips through the remaining plays and its recap shows failed=0."""
     (cluster / "site.yml").write_text(
         "- hosts: k8s_cluster\n  gather_facts: false\n  tasks:\n"
         "    - ansible.builtin.ping:\n"
@@ -377,7 +378,7 @@ def test_verify_fails_if_all_hosts_became_unreachable_in_earlier_plays(cluster: 
     assert {place: [*checks] for place, checks in said(cluster, "block").items()} == {
         host: ["probe_failed"] for host in HOSTS
     }
-    # The only check that needs no host.
+    # state_unreadable is the only check that can pass, because it is the only one that needs no data from a host.
     assert said(cluster, "passed") == {"(cluster)": {"state_unreadable": ""}}
     assert "3 problems to fix. See the findings and fixes above." in ran.output
 
@@ -395,7 +396,8 @@ def test_unreachable_host_is_reported_and_its_etcd_and_node_health_come_from_oth
         "ver3": ["unreachable"]
     }
     assert "sysctl_not_loaded" in said(cluster, "unknown")["ver3"]
-    # The other hosts report that its etcd member responds and that its node is Ready.
+    # These checks pass for the unreachable ver3, because the other hosts report that its etcd member responds and its
+    # node is Ready.
     assert {"etcd_member_unhealthy", "node_not_ready"} <= said(cluster, "passed")["ver3"].keys()
 
 
@@ -419,7 +421,7 @@ def test_host_that_hangs_after_login_does_not_block_the_others(
         whole.on("ver3", "kill $(cat /run/hangs); rm /usr/local/bin/hangs /run/hangs")
 
     assert ran.code == 2
-    # Without the timeout, the host would hang for an hour.
+    # The hanging host would block for an hour, so finishing within five minutes shows that verify's timeout worked.
     assert time.monotonic() - started < 300
     found = said(cluster, "block")
     assert {place: [*checks] for place, checks in found.items()} == {"ver3": ["probe_failed"]}
@@ -430,7 +432,10 @@ def test_host_that_hangs_after_login_does_not_block_the_others(
 def test_preflight_does_not_restart_a_running_etcd_or_report_its_ports_and_data_as_problems(
     whole: Members, cluster: Path, kubespray: Path
 ) -> None:
-    """etcd's ports do not count as taken, nor its data as leftovers, and the port test uses its real listeners."""
+    """preflight accepts a host on which etcd already runs.
+
+    It must not report etcd's ports as taken or etcd's data as leftovers, and its port test must use the running etcd.
+    """
     state = "systemctl show etcd -p MainPID -p ExecMainStartTimestampMonotonic -p NRestarts"
     before = {host: whole.on(host, state) for host in HOSTS}
 

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The listener and the probes between two real, dual-stack network namespaces, which stand in for pods."""
+"""Test the listener and network probes of verify's workload test between two dual-stack network namespaces.
+
+The namespaces stand in for pods.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +47,8 @@ def pods():
                 f"ip address add 2001:db8::{number}/64 dev eth0 nodad",
             )
         start = f"from {listener.__name__} import start; start({made[1].pid}, {[*TARGETS.values()]}, {NONCE}, 600)"
-        # Capture the output through pipes, as SSH does: the listener must not keep them open.
+        # Capture the output through pipes, as SSH does. If the background listener kept them open, this call would time
+        # out.
         subprocess.run([sys.executable, "-c", start], check=True, capture_output=True, timeout=300)
         yield made
 
@@ -65,7 +69,8 @@ def test_ipv4_and_ipv6_probes_pass_and_the_listener_exits_with_its_pod(pods):
 
     target.communicate()
     deadline = time.monotonic() + 120
-    # The veth pair exists as long as any socket keeps the pod's namespace alive.
+    # Wait for the veth pair to disappear. It would stay if a socket of the listener kept the stopped pod's namespace
+    # alive.
     while "eth0" in Path(f"/proc/{source.pid}/net/dev").read_text():
         assert time.monotonic() < deadline
         time.sleep(0.2)

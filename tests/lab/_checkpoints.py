@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Save the disks and volumes of a lab's guests, and boot the guests from them again."""
+"""Save the disks and volumes of a lab's container hosts ("guests") as a checkpoint, and boot them from one."""
 
 from __future__ import annotations
 
@@ -17,15 +17,17 @@ from _guests import podman
 from _run import one_at_a_time, run
 from _spec import LabError
 
-# Preserves overlayfs whiteouts and extended attributes, and compares times to the nanosecond.
+# The rsync command for copying disks. It preserves overlayfs whiteouts and extended attributes, and compares times to
+# the nanosecond.
 _RSYNC = ("rsync", "-aHXS", "--numeric-ids", "--delete", "--mkpath", "--modify-window=-1")
 _VANISHED = 24
 
 
 def save(lab, target):
-    """Save a checkpoint. All guests are paused at once, so it equals the state after a power loss.
+    """Save the disks of all guests in the directory `target`.
 
-    The guests keep running afterwards. Unchanged files are hard links into the checkpoints next to `target`.
+    All guests are paused at once, so the checkpoint equals the state after a power loss. They keep running afterwards.
+    Unchanged files are hard links into the other checkpoints next to `target`.
     """
     if target.exists() and not (target / "images").is_file():
         raise LabError(f"{target} exists and is not a checkpoint. Name a new directory.")
@@ -41,7 +43,8 @@ def save(lab, target):
     names = [lab.container(guest) for guest in lab.guests]
     for name in disks:
         (partial / name).mkdir(parents=True)
-    # Copy most data before the pause, so that no lease expires during it.
+    # Copy most data while the guests still run. That keeps the pause short, so that no lease in the cluster expires
+    # during it.
     _each(copy, disks)
     try:
         podman("pause", *names)
@@ -58,7 +61,10 @@ def save(lab, target):
 
 
 def is_usable(lab, source):
-    """Return True if `source` was saved with the same guests and images, since it holds only the differences."""
+    """Return True if the checkpoint `source` was saved with the lab's current guests and images.
+
+    A checkpoint holds only the differences from those images, so it is useless with others.
+    """
     return (source / "images").is_file() and (source / "images").read_text() == _images(lab)
 
 
@@ -78,7 +84,8 @@ def restore(lab, source):
             podman("container", "cleanup", name)
         else:
             _guests.create(lab, guest, _guests.ensure_image(guest.release))
-            # Start the guest once now, because the first use of a volume resets its owner and mode.
+            # Start and stop the new guest before restoring its files, because podman resets a volume's owner and mode
+            # on first use.
             podman("start", name)
             podman("stop", "-t", "0", name)
     disks = {**_disks(lab), "state": lab.state}

@@ -10,9 +10,9 @@ from pathlib import Path
 
 from _run import run
 
-# The keys of all releases, from the package debian-archive-keyring, which `make setup` installs.
+# The signing keys of all Debian releases, from the package debian-archive-keyring, which `make setup` installs.
 KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
-# The suffixes of the suites to include.
+# The suffixes of the apt suites to include, as in trixie, trixie-updates and trixie-security.
 PARTS = ("", "-updates", "-security")
 
 

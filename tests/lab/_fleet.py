@@ -162,7 +162,7 @@ def down() -> None:
     inodes = {(NETNS / name).stat().st_ino for name in names}
     for path in state.glob("hosts/*/pid"):
         pid = int(path.read_text(encoding="utf-8"))
-        # The PID may have been reused by another process.
+        # Kill the process only if it is in one of the fleet's network namespaces, because its PID may have been reused.
         if _network_of(pid) in inodes:
             os.kill(pid, signal.SIGKILL)
     deadline = time.monotonic() + 10

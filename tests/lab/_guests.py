@@ -31,16 +31,18 @@ cgroup_manager = "cgroupfs"
 events_logger = "file"
 runtime = "runc"
 """
-# Pods need their own mounts, devices and cgroups. The volumes provide directories that are not on overlayfs, which
-# cannot be nested.
+# Extra podman options for a guest that runs Kubernetes. Pods need their own mounts, devices and cgroups. The volumes
+# keep these directories off the container's overlayfs, which cannot be nested.
 FOR_KUBERNETES = (
     "--privileged", "--cgroupns=private",
     "--volume", "/var/lib/containerd", "--volume", "/var/lib/kubelet", "--volume", "/var/lib/etcd",
 )  # fmt: skip
-# calico-node needs this. systemd does it on a real host, but not in a container.
+# A command that makes a guest's mounts shared, which calico-node needs. systemd does this on a real host, but not in a
+# container.
 SHARED_MOUNTS = "mount --make-rshared /\n"
-# With cgroup v1, guests would share systemd's hierarchy, which podman bind-mounts, and those that the machine has not
-# mounted. A guest's shutdown would then remove cgroups of the others, and each kubelet would keep trying to.
+# An init script that gives each guest its own cgroups on a machine with cgroup v1. Otherwise the guests would share
+# systemd's hierarchy and those that the machine has not mounted. One guest's shutdown would then remove the cgroups of
+# the others, and each kubelet would keep trying to remove them too.
 CGROUP_V1_INIT = """\
 cd /sys/fs/cgroup
 if [ -e systemd/release_agent ]; then umount --lazy systemd; fi
@@ -54,7 +56,8 @@ done
 cd /
 exec unshare --cgroup /sbin/init
 """
-# Used only if containerd_extra_args imports it, which is needed on a machine without CAP_SYS_RESOURCE.
+# A script that writes a containerd drop-in file for machines without CAP_SYS_RESOURCE. The file takes effect only if
+# the Kubespray variable containerd_extra_args imports it.
 CONTAINERD_CONF = """\
 mkdir -p /etc/containerd/conf.d
 cat > /etc/containerd/conf.d/lab.toml <<'CONF'
@@ -64,7 +67,8 @@ version = 3
 CONF
 """
 
-# The guests inherit the machine's cgroup v1, which preflight reports and Kubernetes 1.35 rejects by default.
+# Kubespray variables that accept cgroup v1. The guests inherit it from the machine, and by default preflight reports it
+# and Kubernetes 1.35 rejects it.
 CGROUP_V1_VARS = """\
 kubelet_fail_cgroup_v1: false
 kubeadm_ignore_preflight_errors: [SystemVerification]
@@ -287,8 +291,8 @@ def write_logins(lab: Lab, host_keys: list[str]) -> None:
         for guest in lab.guests
     ]
     (lab.state / "ssh_config").write_text("\n".join(blocks), encoding="utf-8")
-    # Use inventory variables. Values from the environment are lost during a Kubespray run, because kubespray_defaults
-    # sets an empty ansible_ssh_common_args.
+    # Write the SSH options as inventory variables. Options from environment variables would be lost during a Kubespray
+    # run, because the role kubespray_defaults sets an empty ansible_ssh_common_args.
     (lab.state / "vars.yml").write_text(
         f"---\nansible_user: server\nansible_ssh_private_key_file: {key}\n"
         f"ansible_ssh_common_args: -o UserKnownHostsFile={known} -o StrictHostKeyChecking=yes\n"

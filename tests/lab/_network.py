@@ -16,7 +16,8 @@ import json
 from _run import run
 from _spec import Guest, Lab, LabError
 
-# All guests share the kernel's neighbour table. With dozens of them it overflows, and packets are silently lost.
+# sysctl settings that enlarge the kernel's neighbour (ARP) table. All guests share it; with dozens of them the default
+# size overflows, and packets are silently lost.
 NEIGHBOURS = [
     f"net.ipv4.neigh.default.gc_thresh{step}={size}"
     for step, size in enumerate((8192, 32768, 65536), 1)
@@ -24,7 +25,8 @@ NEIGHBOURS = [
 
 # The last octet of the address on which tests/e2e serves DNS to Kubernetes hosts.
 DNS_HOST = 253
-# Exempts lab traffic from the default forwarding policy that a container engine such as Docker may set.
+# An iptables rule that accepts traffic between the lab's bridges, even if Docker or another container engine has
+# changed the default FORWARD policy.
 FORWARD_RULE = ("FORWARD", "-i", "k8n+", "-o", "k8n+", "-j", "ACCEPT")
 
 
@@ -60,7 +62,8 @@ def up(lab: Lab) -> None:
                 f"{subnet} is in use by the lab {present[name].removeprefix('k8n-lab:')}: take that down first, "
                 f"or give this lab another subnet."
             )
-        # By default a bridge takes the address of a port, which changes when that host is powered off.
+        # Give the bridge a fixed MAC address. By default it takes that of an attached guest, and changes when that
+        # guest is powered off.
         run("ip", "link", "add", name, "address", _mac(subnet[1]), "type", "bridge")
         run("ip", "link", "set", name, "alias", _alias(lab), "up")
         run("ip", "addr", "add", f"{subnet[1]}/24", "dev", name)
@@ -113,7 +116,8 @@ def down(lab: Lab) -> None:
     """Remove what up() created, without affecting other labs."""
     for name, alias in _bridges().items():
         if alias == _alias(lab):
-            # A veth pair can outlive its guest while sockets linger.
+            # Delete each guest's veth pair explicitly, because lingering sockets can keep it alive after the guest is
+            # gone.
             for guest in lab.guests:
                 run("ip", "link", "del", _veth(guest), check=False)
             run("ip", "link", "del", name)

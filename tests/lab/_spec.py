@@ -32,7 +32,7 @@ class Guest:
     faults: tuple[str, ...]
     release: str
     services: tuple[str, ...] = ()
-    # True if the guest can run pods. tests/lab/README.md describes the cost.
+    # True if the guest can run pods, which makes it a privileged container. tests/lab/README.md describes the risks.
     kubernetes: bool = False
 
     @property

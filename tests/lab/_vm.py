@@ -35,13 +35,13 @@ PACKAGES = (
 
 
 def ensure_root() -> Path:
-    """The root filesystem as a directory, built once per package list."""
+    """Return the directory with the VM's root filesystem, building it first if the package list has changed."""
     digest = hashlib.sha256(f"{GUEST.release} {PACKAGES}".encode()).hexdigest()[:12]
     directory = STATE_ROOT / f"vm-image-{digest}"
     root = directory / "root"
     if not root.is_dir():
         partial = directory / "partial"
-        # An interrupted mmdebstrap can leave /dev and /proc mounted.
+        # Use --one-file-system, because an interrupted mmdebstrap can leave /dev and /proc mounted in this directory.
         run("rm", "-rf", "--one-file-system", partial)
         directory.mkdir(mode=0o700, parents=True, exist_ok=True)
         run(

@@ -45,7 +45,7 @@ async def _serve(network: ipaddress.IPv4Network, one_way: float) -> None:
             writer.close()
             return
         far_reader, far_writer = await asyncio.open_connection(sock=far)
-        # Otherwise Python 3.11 prints a traceback for each connection that is cancelled at exit.
+        # Suppress the cancellation, or Python 3.11 prints a traceback for each connection that is still open at exit.
         with contextlib.suppress(asyncio.CancelledError):
             await asyncio.gather(
                 _hold_back(reader, far_writer, one_way), _hold_back(far_reader, writer, one_way)
@@ -53,7 +53,7 @@ async def _serve(network: ipaddress.IPv4Network, one_way: float) -> None:
 
     server = await asyncio.start_server(connected, "127.0.0.1", 0)
     port = server.sockets[0].getsockname()[1]
-    # The first two lines remove a stale table that a killed instance may have left.
+    # The first two nft commands create and delete the table, which removes any rules that a killed delay.py has left.
     _nft(
         f"table ip {TABLE}\ndelete table ip {TABLE}\n"
         f"table ip {TABLE} {{ chain output {{ type nat hook output priority -100; "

@@ -9,7 +9,8 @@ root=$folder/root
 mount --make-rprivate /
 mount -t overlay overlay -o "lowerdir=$lower,upperdir=$folder/upper,workdir=$folder/work" "$root"
 mount -t proc proc "$root/proc"
-# Without this read-only mount and setpriv below, a host's root could change the machine's sysctls and clock.
+# Mount /proc/sys read-only. Without this and the setpriv call below, root on a test host could change the real
+# machine's sysctls and clock.
 mount --bind "$root/proc/sys" "$root/proc/sys"
 mount -o remount,bind,ro,nosuid,nodev,noexec "$root/proc/sys"
 mount -t sysfs -o ro sysfs "$root/sys"

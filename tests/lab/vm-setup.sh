@@ -6,7 +6,7 @@ set -eu
 name=$1 address=$2 gateway=$3 address6=$4 gateway6=$5 key=$6
 
 echo "$name" > /etc/hostname
-# Omit the host's own name, which prepare must add.
+# Leave the VM's own name out of /etc/hosts, to test that the prepare playbook adds it.
 echo '127.0.0.1 localhost' > /etc/hosts
 : > /etc/resolv.conf
 : > /etc/apt/sources.list
@@ -37,6 +37,6 @@ systemctl disable -q firewalld.service
 systemctl mask -q systemd-firstboot.service getty.target serial-getty@ttyS0.service apt-daily.timer \
   apt-daily-upgrade.timer ldconfig.service systemd-hwdb-update.service systemd-journal-catalog-update.service \
   e2scrub_reap.service
-# With a machine ID, systemd does not enable every installed unit at the first boot.
+# Write a machine ID. Without one, systemd treats the boot as the first and enables every installed unit.
 python3 -c 'import uuid; print(uuid.uuid4().hex)' > /etc/machine-id
 cut -d ' ' -f 1,2 /etc/ssh/ssh_host_ed25519_key.pub

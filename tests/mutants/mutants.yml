@@ -4,7 +4,7 @@
 # Mutations that the tests must catch. Each replaces `find`, which must occur exactly once in `file`, with `put`. The
 # paths in `tests` are relative to tests/unit.
 
-# Per-host checks.
+# Mutations of the checks that evaluate a single host.
 - file: plugins/plugin_utils/_checks/host/storage.py
   find: "if free < wanted and wanted >"
   put: "if free > wanted and wanted >"
@@ -142,7 +142,7 @@
   put: 'if downloads.get("once"):'
   tests: [plugins/plugin_utils/_checks/host/test_judge_downloads.py]
 
-# The classification of results, and the user's severity levels.
+# Mutations of how check results are classified, and of the user's severity overrides.
 - file: plugins/plugin_utils/_checks/model.py
   find: "self.passed += [check.id for check in checks if check.id not in said]"
   put: "self.passed += [check.id for check in checks]"
@@ -176,7 +176,7 @@
   put: "result.update(msg=summary(blocking))"
   tests: [plugins/plugin_utils/_checks/test_outcome.py]
 
-# Decisions: Kubespray's own checks, waivers, etcd.
+# Mutations of the decisions about Kubespray's assertions, waivers and etcd.
 - file: plugins/plugin_utils/_kubespray/assertions/verdict.py
   find: "or verdict.state == FAILS:"
   put: "or False:"
@@ -218,7 +218,7 @@
   put: "if control_plane:"
   tests: [plugins/plugin_utils/_inventory/test_roles.py]
 
-# Checks between hosts.
+# Mutations of the checks between hosts.
 - file: plugins/plugin_utils/_checks/between_hosts/rtt.py
   find: "worst * _ELECTION_ROUND_TRIPS <= election:"
   put: "worst * _ELECTION_ROUND_TRIPS <= election * 2:"
@@ -261,7 +261,7 @@
   put: "< connect:"
   tests: [plugins/plugin_utils/_ssh/test_latency.py]
 
-# The deployed cluster.
+# Mutations of the checks of a deployed cluster.
 - file: plugins/plugin_utils/_checks/deployed/nodes.py
   find: "newest[1] - kubelet[1] > _OLDER_MINORS:"
   put: "newest[1] - kubelet[1] >= _OLDER_MINORS:"
@@ -275,7 +275,7 @@
   put: "< cluster.now:"
   tests: [plugins/plugin_utils/_checks/deployed]
 
-# Plans: what a run will change.
+# Mutations of the code that decides what a run will test or change.
 - file: plugins/plugin_utils/_checks/between_hosts/plan.py
   find: "if port.on in target.groups and port.source in source.groups"
   put: "if port.on in target.groups"
@@ -297,7 +297,7 @@
   put: "return not self.ready"
   tests: [plugins/plugin_utils/_kubespray/installation/test_installation_plan.py]
 
-# Variable precedence.
+# Mutations of the code that resolves Kubespray's variables by precedence.
 - file: plugins/plugin_utils/_kubespray/settings/variables.py
   find: '_OF_ROLES = ("defaults", "vars")'
   put: '_OF_ROLES = ("defaults",)'
@@ -311,7 +311,7 @@
   put: "if name}"
   tests: [plugins/plugin_utils/_ansible/test_without_facts.py]
 
-# The playbooks' wiring.
+# Mutations of the playbooks' imports and task options.
 - file: playbooks/deploy.yml
   find: "import_playbook: k8n.cluster.preflight\n"
   put: "import_playbook: k8n.cluster.preflight_before_prepare\n"
@@ -345,7 +345,7 @@
   put: ""
   tests: [playbooks/test_untrusted_facts.py]
 
-# The mirror checks for air-gapped environments.
+# Mutations of the checks of the download mirror in air-gapped environments.
 - file: plugins/module_utils/_host/mirror.py
   find: 'if found != file["checksum"]:'
   put: "if size == 0:"
@@ -399,7 +399,7 @@
   put: "'all' if k8n_batch"
   tests: [playbooks/test_wiring.py]
 
-# Applying a changed setting to a cluster.
+# Mutations of the code that applies a changed setting to a cluster.
 - file: plugins/plugin_utils/_kubespray/reach.py
   find: "whole = whole or None in needed or not alone"
   put: "whole = whole or None in needed"

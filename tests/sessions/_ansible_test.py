@@ -30,7 +30,8 @@ def get_pip_without_the_web() -> None:
     cache = Path.home() / ".ansible" / "test" / "cache"
     cache.mkdir(parents=True, exist_ok=True)
     script = (ROOT / "tests" / "get_pip_shim.py").read_text(encoding="utf-8")
-    # The pip versions of ansible-core 2.17, 2.18 and 2.19, 2.20 to 2.22.
+    # The pip versions whose get-pip script ansible-test looks for: 23.1.2 in ansible-core 2.17, 24.2 in 2.18 and 2.19,
+    # and 25.2 in 2.20 to 2.22.
     for version in ("23_1_2", "24_2", "25_2"):
         path = cache / f"get_pip_{version}.py"
         if not path.exists():

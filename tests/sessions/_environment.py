@@ -16,7 +16,8 @@ ROOT = Path(__file__).resolve().parents[2]
 COLLECTIONS = ROOT / ".cache" / "collections"
 ALONE = ROOT / ".cache" / "alone"
 KUBESPRAY = "ansible_collections/kubernetes_sigs/kubespray"
-# Contains this checkout, and the Kubespray that the user or tests/setup.sh installed.
+# The value for ANSIBLE_COLLECTIONS_PATH. It finds this checkout, and the Kubespray that the user or tests/setup.sh
+# installed.
 COLLECTIONS_PATH = os.pathsep.join(
     [str(COLLECTIONS), str(Path.home() / ".ansible/collections"), "/usr/share/ansible/collections"]
 )
@@ -50,7 +51,7 @@ def this_collection_alone() -> Path:
 
 
 def ansible_environment() -> dict[str, str]:
-    """Return the environment variables that override the user's own in tests on real hosts."""
+    """Return the Ansible environment variables for tests on lab hosts. They replace the developer's own values."""
     return {
         "ANSIBLE_COLLECTIONS_PATH": COLLECTIONS_PATH,
         "ANSIBLE_HOME": str(ROOT / ".cache" / "ansible"),

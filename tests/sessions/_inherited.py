@@ -20,11 +20,12 @@ def reset_process() -> None:
     """
     signal.pthread_sigmask(signal.SIG_SETMASK, ())
     handlers = {
-        # exec resets a handler to the default, so pytest still survives a hangup but its children do not ignore one.
+        # Ignore SIGHUP with an empty handler instead of SIG_IGN. pytest still survives a hangup, but exec resets a
+        # handler, so child processes get the default behaviour.
         signal.SIGHUP: lambda _number, _frame: None,
         signal.SIGINT: signal.default_int_handler,
     }
-    # Python ignores these two itself, and subprocess restores them.
+    # Skip SIGPIPE and SIGXFSZ: Python ignores them itself, and subprocess restores their defaults in child processes.
     for number in set(signal.Signals) - {signal.SIGPIPE, signal.SIGXFSZ}:
         if signal.getsignal(number) == signal.SIG_IGN:
             signal.signal(number, handlers.get(number, signal.SIG_DFL))

@@ -21,7 +21,7 @@ NOTES = "K8N_NOT_RUN"
 
 
 def print_at_exit() -> None:
-    """Print the notes after nox's summary. In a nested nox, leave that to the outermost one."""
+    """Arrange for the list of skipped tests to be printed when nox exits. A nested nox leaves that to the outermost."""
     if NOTES not in os.environ:
         handle, os.environ[NOTES] = tempfile.mkstemp(prefix="k8n-not-run-")
         os.close(handle)

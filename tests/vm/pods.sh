@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A node's network without Kubernetes: a pod behind a bridge, Service addresses and listeners. Lasts until a reboot.
+# Simulates the network of a Kubernetes node on the VM: a pod behind a bridge, Service addresses and listening ports.
+# The setup lasts until the next reboot.
 set -eu
 [ ! -e /run/netns/pod ] || exit 0
 sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1
@@ -34,7 +35,8 @@ table inet services {
   }
 }
 END
-# The kernel completes the handshakes, so a slow process cannot look like a firewall.
+# These listeners never call accept(). The kernel completes the handshakes, so a slow process cannot be mistaken for a
+# firewall that drops packets.
 listen='
 import os, signal, socket, sys
 held = [socket.create_server(("", int(port)), family=socket.AF_INET6, backlog=4096, dualstack_ipv6=True)

@@ -44,7 +44,8 @@ SETTINGS = {
         "off",
     ),
 }
-# Source, destination and port. Without a source, the VM's pod connects.
+# The connections to test, as (source address, destination address, port). If the source is None, the simulated pod on
+# the VM connects.
 PATHS = {
     "pod to remote pod": (None, "10.233.65.2", 8080),
     "pod to remote pod, IPv6": (None, "fd00:64:0:1::2", 8080),
@@ -65,7 +66,7 @@ PATHS = {
 CLUSTER = set(PATHS) - {"NodePort", "unrelated port"}
 ENABLE = {
     "ufw": "ufw allow 22/tcp; ufw --force enable",
-    # Not in the default zone, so the fix must name the zone.
+    # Put eth0 in a zone other than the default, to test that the printed fix names the right zone.
     "firewalld": """firewall-offline-cmd --zone=work --add-interface=eth0
         systemctl start firewalld
         firewall-cmd --state""",
@@ -84,7 +85,7 @@ ENABLE = {
           chain routed { type filter hook forward priority 0; policy drop; }
         }'""",
 }
-# A login takes seconds under emulation.
+# ssh options that share one connection, because each login takes seconds in the emulated VM.
 SHARED = (
     "-oBatchMode=yes",
     "-oControlMaster=auto",
@@ -118,7 +119,10 @@ def connects(source, address, port, seconds):
 
 
 def assert_only_open(expected):
-    """Try every path. Those that should be open get enough time for a busy machine."""
+    """Assert that of the connections in PATHS, exactly those named in `expected` succeed.
+
+    The expected ones get a longer timeout, to allow for a busy machine.
+    """
     script, outside = "", {}
     with ThreadPoolExecutor(len(PATHS)) as pool:
         for name, (source, address, port) in PATHS.items():
@@ -226,7 +230,8 @@ def test_all_traffic_passes_without_a_firewall(preflight):
 @pytest.mark.parametrize("firewall", ENABLE)
 def test_firewall_commands_printed_by_preflight_unblock_the_cluster_traffic(firewall, preflight):
     ssh(ENABLE[firewall])
-    # firewalld accepts every connection that has passed a DNAT.
+    # Before the fix, all connections are blocked, except that firewalld accepts any connection that has passed a DNAT
+    # rule.
     assert_only_open({name for name in PATHS if "DNAT" in name and firewall == "firewalld"})
     output, status = preflight()
     assert status["firewall_active"] == "block"
@@ -257,7 +262,8 @@ def test_firewall_configured_by_prepare_still_allows_cluster_traffic_after_a_reb
     assert "k8n" not in ssh("systemctl list-timers --all")
     assert_only_open(CLUSTER | {"NodePort"})
 
-    # A connection from before the reboot could hang behind the firewall.
+    # Close the shared SSH connections before the reboot. Afterwards they could hang, because the firewall would drop
+    # their packets.
     for path in (STATE / "control", *STATE.glob("cp/*")):
         subprocess.run(["ssh", "-S", path, "-O", "exit", "vm1"], check=False)
     subprocess.run([sys.executable, ROOT / "tests/lab/vm.py", "reboot"], check=True)
@@ -270,7 +276,7 @@ def test_firewall_configured_by_prepare_still_allows_cluster_traffic_after_a_reb
 
 def test_ufw_is_disabled_again_if_an_existing_rule_blocks_ssh_after_prepare_enables_it(play):
     ssh(f"ufw reject from {NODE}")
-    # The rollback waits for the longer of these timeouts.
+    # Set both timeouts, because prepare waits for the longer of the two before it disables the firewall again.
     output = play("prepare", prepare_firewall="ufw", prepare_timeout=90, ansible_ssh_timeout=90)
     assert "A new SSH connection failed after ufw was enabled." in output
     deadline = time.monotonic() + 900

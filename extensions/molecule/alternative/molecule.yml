@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Omits the check-mode run of ../config.yml, which would not fix the slow sudo and would take 20 s per task.
+# Unlike ../config.yml, this sequence has no check-mode run. Check mode would leave the hosts' slow sudo unfixed, so
+# every task would take 20 s.
 scenario:
   test_sequence:
     - destroy

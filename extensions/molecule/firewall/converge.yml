@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs only the firewall tasks, with fixed rules, to be fast and need no Kubespray. `make vm` runs the whole role.
+# Runs only the firewall tasks of the prepare role, with fixed rules, so that the scenario is fast and needs no
+# Kubespray. `make vm` tests the whole role.
 - name: Set up the firewalls
   hosts: firewall
   gather_facts: false

@@ -66,6 +66,6 @@ def test_sudoers_are_valid(host: Host) -> None:
 def test_timesyncd_is_enabled_and_has_not_failed(host: Host) -> None:
     service = host.service("systemd-timesyncd")
     assert service.is_enabled
-    # The guests are containers, where no time service may start.
+    # systemd-timesyncd must be enabled but not running, because it does not start inside a container.
     assert not service.is_running
     assert host.run("systemctl is-failed systemd-timesyncd").stdout == "inactive\n"

@@ -34,7 +34,7 @@ from _environment import COLLECTIONS_PATH, KUBESPRAY, installed_kubespray
 HERE = Path(__file__).resolve().parent
 PATHS = os.environ.get("ANSIBLE_COLLECTIONS_PATH", COLLECTIONS_PATH)
 ANSIBLE = (sys.executable, "-m", "ansible")
-# The first play that is not measured.
+# The name of the play at which Kubespray's cluster.yml is cut off. Only the plays before it are measured.
 NEXT_PLAY = "Install etcd"
 SPEED_UPS = (
     "compiled_templates",
@@ -52,14 +52,14 @@ SETTINGS: dict[str, Sequence[str]] = {
 
 
 class Cost(NamedTuple):
-    """Seconds of CPU."""
+    """The user and system CPU seconds of one run."""
 
     user: float
     system: float
 
 
 def main(hosts: int, rounds: int, settings: Sequence[str], arguments: Sequence[str]) -> int:
-    """Measure each of `settings`, and print its CPU time and the ratio to the first."""
+    """Measure each combination of speed-ups in `settings`, and print its CPU time relative to the first one."""
     installed = installed_kubespray(PATHS)
     if installed is None:
         print("Kubespray is not installed; `make setup` says how it gets there.", file=sys.stderr)
@@ -95,7 +95,10 @@ def main(hosts: int, rounds: int, settings: Sequence[str], arguments: Sequence[s
 
 
 def prepare(folder: Path, kubespray: Path, hosts: int) -> None:
-    """Write the inventory, mock facts, and a Kubespray copy that stops early, allows any core and ignores errors."""
+    """Write the inventory, mock facts and a modified copy of Kubespray into `folder`.
+
+    The copy stops before the play NEXT_PLAY, accepts any ansible-core version and ignores task errors.
+    """
     copy = folder / KUBESPRAY
     shutil.copytree(kubespray, copy, ignore=shutil.ignore_patterns(".git"))
     plays = copy / "playbooks"
@@ -126,7 +129,8 @@ def prepare(folder: Path, kubespray: Path, hosts: int) -> None:
                 "kube_control_plane": {"hosts": {"node1": {}}},
                 "etcd": {"hosts": {"node1": {}}},
                 "kube_node": {"hosts": names},
-                # Define the group here. Kubespray would fill it in the order of the responses, which affects run_once.
+                # Define k8s_cluster in the inventory. Otherwise Kubespray fills it in the order in which hosts respond,
+                # and run_once tasks would pick a different host from run to run.
                 "k8s_cluster": {"children": {"kube_control_plane": {}, "kube_node": {}}},
             },
         }

@@ -4,9 +4,9 @@
 
 """Time the real Kubespray under different Ansible settings, on hosts that are already converged.
 
-It runs the installed Kubespray's cluster.yml through the etcd play with: (a) no ansible.cfg, (b) Kubespray's own, (c) a
-real user's, (d) that of k8n.cluster.init, and (e) the same with this collection as of 2026-11-30. Run as root; see
-tests/bench/README.md.
+It runs the installed Kubespray's cluster.yml up to and including the etcd play, with these settings: (a) no
+ansible.cfg, (b) Kubespray's own ansible.cfg, (c) a real user's ansible.cfg, (d) the one that k8n.cluster.init writes,
+and (e) init's with an earlier commit of this collection. Run as root; see tests/bench/README.md.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from typing import NamedTuple
 import page
 from runs import ROOT, Bench, Cost, set_up
 
-# Importing `runs` puts tests/e2e on sys.path.
+# Import `runs` first: it adds tests/e2e to sys.path, which the imports below need.
 # isort: split
 import _closed
 import _place
@@ -61,11 +61,14 @@ SETTINGS = {
 
 
 def main(places: Sequence[str], settings: Sequence[str], rounds: int, release: str) -> int:
-    """Print one table of measurements per place. `release` optionally selects another Kubespray."""
+    """Print a table of measurements for each set of hosts named in `places`.
+
+    If `release` is set, use that Kubespray release instead of the installed one.
+    """
     kubespray = set_up()
     if release and (why := _closed.lacks(release)):
         sys.exit(why)
-    # Places that differ only in latency share their hosts.
+    # Entries of PLACES with the same network differ only in latency, so boot their hosts only once.
     for network in dict.fromkeys(PLACES[name].network for name in places):
         its = [PLACES[name] for name in places if PLACES[name].network == network]
         with ExitStack() as stack:
@@ -86,7 +89,7 @@ def main(places: Sequence[str], settings: Sequence[str], rounds: int, release: s
 
 @contextmanager
 def far_away(place: Place) -> Iterator[None]:
-    """Add the place's round-trip time to SSH connections for the duration of the block."""
+    """Add `place.milliseconds` of round-trip time to SSH connections to the hosts during the block."""
     process = subprocess.Popen(
         [*DELAY, f"{place.network}.0/24", str(place.milliseconds)], stdout=subprocess.PIPE
     )
@@ -100,9 +103,10 @@ def far_away(place: Place) -> Iterator[None]:
 
 
 def report(place: Place, versions: tuple[str, str], costs: Mapping[str, Sequence[Cost]]) -> None:
-    """Print a table with ratios to the median of (b), or of the first settings if (b) was not measured.
+    """Print the median times of each ansible.cfg variant, relative to Kubespray's own (variant "b").
 
-    If both (b) and (d) were measured, also write them to .cache/bench.md.
+    If "b" was not measured, the first variant is the baseline. If both "b" and init's variant "d" were measured, also
+    write them to .cache/bench.md.
     """
     core, kubespray = versions
     far = f"{place.milliseconds} ms away" if place.milliseconds else "near"

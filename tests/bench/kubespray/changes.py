@@ -2,9 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Time operations on three hosts, checks included, against Kubespray with its own ansible.cfg.
+"""Time a deployment and several changes on three hosts, and compare them with plain Kubespray.
 
-As root; see tests/bench/README.md.
+This collection's times include its checks, and Kubespray uses its own ansible.cfg. Run as root; see
+tests/bench/README.md.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ from pathlib import Path
 
 from runs import PLAYBOOK, Bench, set_up
 
-# Importing `runs` puts tests/e2e on sys.path.
+# Import `runs` first: it adds tests/e2e to sys.path, which the imports below need.
 # isort: split
 import _closed
 import _measured
@@ -55,7 +56,7 @@ def worker(bench: Bench) -> tuple[float, float]:
     ours = applied(bench)
     cluster.listed(ADDRESSES)
     limit = ["--limit", [*cluster.hosts][-1]]
-    # Not timed: Kubespray expects a prepared host.
+    # Prepare the new host outside the measurement, because plain Kubespray expects a host that is already prepared.
     bench.run("d", ["k8n.cluster.prepare", *limit])
     runs = (["kubernetes_sigs.kubespray.facts"], ["kubernetes_sigs.kubespray.scale", *limit])
     baseline = sum(bench.run("b", ["-b", *run]).wall for run in runs)
@@ -106,7 +107,7 @@ def kubelet_setting(bench: Bench) -> tuple[float, float]:
 
 
 def planning(bench: Bench) -> tuple[float, float]:
-    """Time plan. The baseline is the part of the same run until the hosts have reported their state."""
+    """Return the seconds of a whole plan run and, as the baseline, of its part that collects the hosts' state."""
     bench.cluster.set_variables(kubelet_logfiles_max_nr=6)
     bench.disconnect()
     began = time.time()
@@ -121,7 +122,8 @@ def assert_max_pods(cluster: LabCluster, count: int) -> None:
         cluster.said(host, f"sudo grep -x 'maxPods: {count}' /etc/kubernetes/kubelet-config.yaml")
 
 
-# Name, function and target ratio. Each operation starts from the cluster that the previous one leaves.
+# The operations to time, as (name, function, highest allowed ratio to the baseline). Each starts from the cluster that
+# the previous one leaves.
 OPERATIONS = (
     ("first deployment", first_deployment, 0.65),
     ("one control plane setting", control_plane_setting, 0.3),
@@ -132,7 +134,7 @@ OPERATIONS = (
 
 
 def main() -> int:
-    """Print the table. Returns 1 if a target is missed."""
+    """Time the selected operations and print a table. Return 1 if one exceeds its target ratio."""
     chosen = [each for each in OPERATIONS if any(word in each[0] for word in sys.argv[1:] or [""])]
     if not chosen:
         sys.exit(f"No such operation. Choose from: {', '.join(each[0] for each in OPERATIONS)}")

@@ -26,7 +26,11 @@ class Median(NamedTuple):
 
 
 def write(core: str, hosts: str, kubespray: str, rounds: int, took: Mapping[str, Median]) -> None:
-    """Add or replace the row for this minor version and these hosts. `took` has (b), (d) and optionally (e)."""
+    """Add or replace the table row for the minor version of ansible-core `core` and the host set `hosts`.
+
+    `took` holds the medians by ansible.cfg variant: "b" (Kubespray's), "d" (init's) and optionally "e" (an earlier
+    init's).
+    """
     b, d = took["b"], took["d"]
     key = f"| {core.rpartition('.')[0]} | {hosts} |"
     cells = (

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The control node's CPU time for four new workers, with and without runners. As root; see tests/bench/README.md."""
+"""Measure the control node's CPU time for adding four workers, with and without remote runner machines.
+
+Run as root; see tests/bench/README.md.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ from pathlib import Path
 
 from runs import set_up
 
-# Importing `runs` puts tests/e2e on sys.path.
+# Import `runs` first: it adds tests/e2e to sys.path, which the imports below need.
 # isort: split
 import _closed
 import _place
@@ -47,7 +50,10 @@ def plan_blank_workers(cluster: LabCluster) -> None:
 
 
 def cpu_seconds(cluster: LabCluster, *options: str) -> float:
-    """Return the CPU seconds of adding the workers, excluding the detached SSH masters and lock keepers."""
+    """Add the workers, and return the CPU seconds of ansible-playbook and its children.
+
+    Detached processes are not counted: the SSH control masters, and those that renew the cluster lock.
+    """
     plan_blank_workers(cluster)
     before = sum(os.times()[2:4])
     _runners.join(cluster, *options)
@@ -68,7 +74,8 @@ def main() -> int:
     print(
         f"Control node: {local:.0f} s alone, {remote:.0f} s with runners; ratio {remote / local:.2f}, target {TARGET}"
     )
-    # The local run includes one batch of four workers, and a runner's batch has two.
+    # `local - remote` is the CPU time of one batch of four workers, and `batch` that of a batch of two. Their
+    # difference is therefore the cost of two workers.
     print(f"Runner: {(local - remote - batch) / 2:.0f} s per worker")
     return int(remote / local > TARGET)
 

@@ -29,13 +29,13 @@ import _release  # noqa: E402 # found by the line above
 from _cluster import LabCluster  # noqa: E402 # found by the line above
 from _environment import COLLECTIONS, KUBESPRAY  # noqa: E402 # _closed has put it on the path
 
-# The first play that is not measured.
+# The name of the play at which Kubespray's cluster.yml is cut off. Only the plays before it are measured.
 NEXT_PLAY = "Install Kubernetes nodes"
 # Where k8n.cluster.controller installs Kubespray in a cluster directory.
 CURRENT = Path(".k8n") / "controller" / "current"
 PLAYBOOK = "kubernetes_sigs.kubespray.cluster"
-# The commit for (e), the last with only two speed callbacks. Merely disabling the later callbacks would keep the
-# improvements that those two have had since.
+# The commit of this collection that the benchmark's variant "e" uses: the last one with only two speed-up callbacks.
+# Merely disabling the newer callbacks would keep the later improvements of those two.
 EARLIER = "4478836390c9d66c20860d6c811b7da4596c284c"
 
 
@@ -66,9 +66,10 @@ class Bench:
         release: str = "",
         whole: bool = False,
     ) -> None:
-        """`kubespray` is the installed collection. `release`, if set, selects the one in the cluster directory.
+        """`kubespray` is the path of the installed Kubespray collection.
 
-        Unless `whole` is true, cluster.yml stops after etcd.
+        If `release` is set, the Kubespray in the cluster directory is used instead. Unless `whole` is true, cluster.yml
+        stops after the etcd play.
         """
         if release:
             kubespray = cluster.directory / CURRENT / "collections" / KUBESPRAY
@@ -88,7 +89,8 @@ class Bench:
         assert cut, f"{plays} has no play {NEXT_PLAY!r} any more"
         if not whole:
             plays.write_text(before, encoding="utf-8")
-        # Give all settings the lab's SSH variables, because only init's ansible.cfg finds the host keys by itself.
+        # Put the lab's SSH variables in group_vars, so that every ansible.cfg variant can log in. Only the one that
+        # init writes finds the host keys by itself.
         login = yaml.safe_load((cluster.state / "vars.yml").read_text(encoding="utf-8"))
         file = cluster.directory / "group_vars" / "k8s_cluster" / "z-login.yml"
         file.write_text(yaml.safe_dump(login), encoding="utf-8")
@@ -128,17 +130,18 @@ class Bench:
         counted = self.folder / "count.json"
         sockets = self.folder / "cp"
         sockets.mkdir(exist_ok=True)
-        # The truncated copy must come first, because `setup` installs the full Kubespray next to this collection.
+        # The truncated copy of Kubespray must come first in the path, because `make setup` installs the full Kubespray
+        # next to this collection.
         paths = [self.collections, *([self._earlier()] if settings == "e" else []), COLLECTIONS]
         environment = {
             **self.environment,
             "ANSIBLE_CONFIG": str(self._config(settings)),
             "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(map(str, paths)),
             "ANSIBLE_CALLBACK_PLUGINS": str(HERE / "callback"),
-            # A short path that is specific to this cluster.
+            # Keep the SSH control sockets in a directory of this cluster, whose path is short enough for a socket.
             "ANSIBLE_SSH_CONTROL_PATH_DIR": str(sockets),
-            # One shared fact cache. Otherwise the first run of (b) would gather facts that (d) has cached, and leave
-            # them in /tmp.
+            # Use one fact cache for all ansible.cfg variants. Otherwise the first run with Kubespray's would gather
+            # facts that the run with init's has already cached, and leave them in /tmp.
             "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(self.folder / "facts"),
             "K8N_COUNT": str(counted),
         }
@@ -176,7 +179,10 @@ class Bench:
         return collections
 
     def _earlier_config(self) -> Path:
-        """Write init's ansible.cfg without the settings added since EARLIER, next to it so that relative paths work."""
+        """Write a copy of init's ansible.cfg without the settings that were added after the commit EARLIER.
+
+        The copy is in the cluster directory too, so that its relative paths work.
+        """
         config = configparser.ConfigParser(interpolation=None)
         config.read(self._config("d"), encoding="utf-8")
         defaults = config["defaults"]

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Time an upgrade of the default cluster with four hosts, and its resume. As root; see tests/bench/README.md."""
+"""Time a Kubernetes upgrade of four hosts that is interrupted and resumed, compared with plain Kubespray.
+
+Run as root; see tests/bench/README.md.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,7 @@ from functools import partial
 
 from runs import set_up
 
-# Importing `runs` puts tests/e2e on sys.path.
+# Import `runs` first: it adds tests/e2e to sys.path, which the imports below need.
 # isort: split
 import _default
 import _measured
@@ -21,13 +24,15 @@ from _life import Life, Stage, living
 from stages import upgrades
 
 FIRST = Stage(upgrades.up_with_previous_kubernetes, checkpoint=True)
-# The task at which the upgrade is killed. The resume has caught up once it has run this task again.
+# The task at which the upgrade is killed. The time until the resumed run reaches this task again counts as repeated
+# work.
 INTERRUPTED = "Check api is up"
 BASELINE = (
     "ANSIBLE_CONFIG=~/kubespray/ansible.cfg ansible-playbook -i cluster.k8n.yml -b -K "
     "kubernetes_sigs.kubespray.upgrade_cluster -e '{kubeadm_ignore_preflight_errors: [CreateJob, SystemVerification]}'"
 )
-# Plain Kubespray would start the new version with the removed feature gate.
+# A command that replaces a feature gate which the new Kubernetes version has removed. Plain Kubespray would otherwise
+# start the new version with that gate.
 REPLACE_GATE = (
     "kubectl -n kube-system get cm kubeadm-config kubelet-config kube-proxy -o yaml "
     f"| sed s/{upgrades.GATE}/RotateKubeletServerCertificate/ | kubectl replace -f -"
@@ -51,7 +56,10 @@ def baseline(cluster):
 
 
 def ours(cluster):
-    """The seconds of the whole upgrade, of its etcd step, and of the work that the resume repeats."""
+    """Upgrade with apply, killing and resuming it once.
+
+    Return the seconds of the whole upgrade, of its etcd step, and of the work that the resumed run repeats.
+    """
     well(cluster.run(*PLAN))
     killed = cluster.run(*APPLY, watch=Watch(INTERRUPTED, kill))
     say(f"until the interruption: {killed.seconds:.0f} s", _measured.plays(killed))
@@ -65,7 +73,7 @@ def ours(cluster):
 
 
 def main():
-    """Returns 1 if a target is missed."""
+    """Run the benchmark, and return 1 if a time target is missed."""
     set_up()
     with living(_default.described(say, upgrades.PREVIOUS), [FIRST], say) as life:
         life.run(FIRST)

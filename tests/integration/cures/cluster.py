@@ -56,7 +56,7 @@ class Cluster:
     inventory: str = "hosts.yml"
     config: str = "ansible.cfg"
     variables: dict[str, Any] = field(default_factory=dict)
-    # Shell commands that run before preflight, and options that follow the playbook name.
+    # `shell` holds commands to run before preflight, such as exports. `options` holds extra ansible-playbook arguments.
     shell: list[str] = field(default_factory=list)
     options: list[str] = field(default_factory=list)
     cwd: Path = field(init=False)
@@ -98,7 +98,10 @@ class Cluster:
         return found
 
     def type(self, typed: str) -> None:
-        """Run a shell command. A command that changes the shell's state is replayed before every later command."""
+        """Run a shell command as the user would.
+
+        A command that changes the shell's state, such as `export`, is saved and replayed before every later command.
+        """
         if typed.startswith(("export ", "unset ", "ulimit ", ". ")):
             self.shell.append(typed)
         else:
@@ -216,7 +219,10 @@ def assignment(cluster: Cluster, found: Found) -> None:
 
 
 def to_the_letter(*words: str) -> Callable[[Cure], Cure]:
-    """Decorate a hard-coded fix function to assert that the reported fix contains all of `words`."""
+    """Return a decorator for a function that applies a fix in hard-coded steps.
+
+    The decorator asserts that the fix which preflight printed contains all of `words`, so that the two stay in sync.
+    """
 
     def wrapped(cure: Cure) -> Cure:
         def checked(cluster: Cluster, found: Found) -> None:

@@ -112,7 +112,7 @@ def keep_host_keys(cluster: Cluster, found: Found) -> None:
 
 @to_the_letter("Set ansible_ssh_common_args as a variable of all hosts in the inventory.")
 def common_args_of_the_inventory(cluster: Cluster, found: Found) -> None:
-    # Copy the value unchanged, as a user would.
+    # Copy the value of ssh_common_args from ansible.cfg to the inventory unchanged, as a user would.
     text = cluster.file.read_text()
     given = re.search(r"^ssh_common_args = (.*)$", text, re.M)
     assert given

@@ -36,7 +36,7 @@ INSTALLED = Path("ansible_collections") / "kubernetes_sigs" / "kubespray"
 def without_kubespray(folder: Path, repository: Path | None = None) -> Cluster:
     """Build a cluster with only this collection installed, and redirect Kubespray's git URL to `repository`."""
     cluster = Cluster(folder, hosts(1))
-    # Use a new collections path, because `setup` installs Kubespray next to this collection.
+    # Link this collection into a new collections path, because the usual path also has Kubespray, from `make setup`.
     ours = folder / "ours"
     (ours / "ansible_collections" / "k8n").mkdir(parents=True)
     (ours / "ansible_collections" / "k8n" / "cluster").symlink_to(ROOT)

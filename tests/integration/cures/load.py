@@ -22,7 +22,8 @@ from .cluster import (
 )
 from .scene import Scene, hosts
 
-# Runs only the control node checks. No host is probed, so the inventory can have any number of hosts.
+# A playbook that runs only the checks of the control node. It contacts no host, so the inventory can have any number of
+# hosts.
 COUNTED = """\
 - hosts: node1
   gather_facts: false
@@ -42,7 +43,7 @@ def counted(folder: Path, count: int, forks: int) -> Cluster:
     (folder / "counted.yml").write_text(COUNTED)
     cluster.playbook = "counted.yml"
     cluster.write(f"[defaults]\ntimeout = 60\nforks = {forks}\n")
-    # The file is not named ansible.cfg, so the fix must name the file that is really in use.
+    # Use a configuration file that is not named ansible.cfg, to test that the printed fix names the file really in use.
     cluster.shell.append("export ANSIBLE_CONFIG=k8s.cfg")
     return cluster
 
@@ -59,7 +60,7 @@ def few_forks_of_the_environment(folder: Path) -> Cluster:
 
 
 def few_forks_and_few_files(folder: Path) -> Cluster:
-    """Set an open-file limit that allows only five workers."""
+    """Build the few_forks scenario with an open-file limit that allows only five Ansible worker processes."""
     cluster = few_forks(folder)
     cluster.shell.append("ulimit -Sn 60")
     return cluster
@@ -89,7 +90,7 @@ def free_memory(cluster: Cluster, found: Found) -> None:
     (cluster.folder / "meminfo").write_text("MemAvailable:     5000000 kB\n")
 
 
-# Timeouts and control paths.
+# The scenarios below have bad SSH timeouts and control paths.
 
 
 def short_timeout(folder: Path) -> Cluster:
@@ -142,7 +143,10 @@ def limited(folder: Path) -> Cluster:
 
 @to_the_letter("ansible-playbook kubernetes_sigs.kubespray.facts")
 def remember_facts(cluster: Cluster, found: Found) -> None:
-    """Enable the fact cache, but skip the playbook, which needs real hosts. Another test checks its name."""
+    """Apply the part of the fix that enables the fact cache.
+
+    The fix also says to run Kubespray's facts playbook. That is skipped, because it needs real hosts.
+    """
     name, value, there, file, place = parts(REMEMBER, found.fix)
     cluster.write("")
     assert file == place == "ansible.cfg"

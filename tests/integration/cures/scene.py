@@ -18,11 +18,15 @@ from .cluster import (
 
 
 class Scene(NamedTuple):
-    """`make` sets up the faults. Each item of `ways` is an alternative that maps every check id to a fix."""
+    """A test scenario. `make` builds a cluster directory that has several faults.
+
+    Each item of `ways` is one alternative way to repair them all: it maps each reported check id to a function that
+    applies the fix.
+    """
 
     make: Callable[[Path], Cluster]
     ways: tuple[Mapping[str, Cure], ...]
-    # Checks that the same fault may also trigger, depending on the size of the machine.
+    # The ids of further checks that may or may not report a finding, depending on the size of the test machine.
     more: frozenset[str] = frozenset()
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Parse the `cure` entries of faults.yml, which describe how to apply a finding's fix. Needs no lab."""
+"""Parse the `cure` entries of faults.yml, which tell the tests how to apply the fix that preflight prints."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class Cure:
     leave_out: bool = False
 
     def of(self, fix: str) -> Cure:
-        """Return a copy with the groups that `take` captures from the reported fix substituted."""
+        """Search the printed `fix` for the pattern `take`, and return a copy of this Cure with its groups filled in."""
         if self.take is None:
             return self
         found = re.search(self.take, fix)
@@ -74,7 +74,7 @@ def parsed(row: Mapping[str, Any] | None, where: str) -> Cure:
 
 
 def _filled(value: Any, found: re.Match[str]) -> Any:
-    """Substitute the captured groups into a field. A result that is all digits becomes an int."""
+    """Replace group references in `value` with the groups of the match `found`. An all-digit result becomes an int."""
     if isinstance(value, str):
         text = re.sub(r"\\(\d)", lambda number: found[int(number[1])], value)
         return int(text) if text != value and text.isdecimal() else text

@@ -35,7 +35,7 @@ class Cured:
 
 
 def cure_of(fault: table.Fault, find: table.Expected) -> Cure:
-    """Return the parsed `cure` entry of an expected finding."""
+    """Return the parsed `cure` entry of faults.yml, which says how to apply the fix of the expected finding `find`."""
     return parsed(find.cure, f"{fault.name}, {find.id}")
 
 
@@ -85,7 +85,10 @@ def _note(failures: dict[str, str], host: str, said: str) -> None:
 
 
 def _on_host(lab: Path, host: str, cures: Sequence[Cure]) -> str:
-    """Run the `run` scripts and reboots on a host, as root and without SSH. Return the output of failures."""
+    """Run the shell scripts (`cure.run`) and reboots of `cures` on a host, as root and without SSH.
+
+    Return the output of the scripts that failed.
+    """
     spec = str(lab / "lab.yml")
     said = ""
     for script in (cure.run for cure in cures if cure.run is not None):
@@ -147,7 +150,7 @@ def _prepared(
             "ansible-playbook", "k8n.cluster.prepare", "--limit", limit, "-e", options, cwd=folder
         )
         for host in hosts:
-            # The host's line in the play recap.
+            # Matches the host's line in Ansible's play recap, if the host neither failed nor was unreachable.
             line = rf"^{re.escape(names[host] or host)} +: .*unreachable=0 +failed=0 "
             if not re.search(line, ran.output, re.MULTILINE):
                 failures[host] = ran.output

@@ -598,7 +598,8 @@ faults:
             kept=$(grep -v attempts /etc/resolv.conf)
             echo "$kept" > /etc/resolv.conf
   - fault: name_server_slow
-    # Lower than the threshold of the other hosts, which use a different name server.
+    # Give this host a low threshold, so that its name server counts as slow. The other hosts use a different name
+    # server and keep their higher threshold.
     variables: {k8n_thresholds: {name_server_ms: 300}}
     finds:
       - id: name_server_slow
@@ -680,7 +681,7 @@ faults:
           take: 'kubeadm_ignore_preflight_errors: \[(NumCPU)\]'
           settings: {kubeadm_ignore_preflight_errors: [\1, SystemVerification]}
   - fault: locale_absent
-    # In etcd only to make the number of members odd; any host would do.
+    # This host is in the etcd group only to make the number of etcd members odd; the fault does not need it.
     groups: [kube_node, etcd]
     finds:
       - id: locale_missing
@@ -770,7 +771,8 @@ faults:
             dmesg
           Then run on this host as root:
             mount -o remount,rw /
-        # A container's root is an overlay, so only the bind mount's flags can be changed.
+        # Add `bind` to the printed command: a container's root is an overlay, so only the flags of its bind mount can
+        # be changed.
         cure: {take: '\n  (mount -o remount,rw) /$', run: '\1,bind /'}
   - fault: etcd_disk_full
     groups: [etcd]
@@ -1113,7 +1115,7 @@ faults:
           networks.
         fix: >-
           Set kube_pods_subnet to a network that is unused in your environment, before the first deployment.
-        # Within the old subnet, which the firewall fixes of other hosts allow.
+        # Choose a part of the old pod subnet, because the firewall fixes on other hosts allow only the old subnet.
         cure: {settings: {kube_pods_subnet: 10.233.96.0/19}}
   - fault: service_network_used
     finds:

@@ -18,13 +18,14 @@ import yaml
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent.parent
 SCRIPTS = ROOT / "tests" / "lab" / "faults"
-# The wildcard in the table for text that varies between runs.
+# The wildcard that the expected messages in faults.yml use for text that varies between runs.
 ANYTHING = "..."
 SUBNET = "10.106.1"
 MIRROR = f"{SUBNET}.10"
 # The hosts without a fault, and their Debian releases.
 HEALTHY = {"healthy-1": "trixie", "healthy-2": "trixie", "healthy-3": "bookworm"}
-# Checks that are unknown in a container, which shares the machine's kernel, clock and hardware.
+# The ids of checks that always report "unknown" on lab hosts, because a container shares the machine's kernel, clock
+# and hardware.
 IN_CONTAINERS = (
     "kernel_module_missing",
     "product_uuid_duplicate",
@@ -42,7 +43,8 @@ k8n_checks: {{forks_low: 'off', mirror_file_wrong: 'off', mirror_image_missing: 
 """
 
 PAGE = HERE / "README.md"
-# Split in two so that license tools do not read it as this file's own tag.
+# The license tag for the generated page. The string is split so that license tools do not read it as this file's own
+# tag.
 LICENSE = "SPDX-License-" + "Identifier: GPL-3.0-or-later"
 HEAD = f"""\
 <!--
@@ -112,10 +114,10 @@ class Expected:
 
 @dataclass(frozen=True)
 class Fault:
-    """One row of the table: a fault, injected by a lab script or by variables, and the hosts that have it.
+    """One row of faults.yml: a fault, caused by a script or by variables, and the hosts that have it.
 
-    `unknown` maps each check that the fault makes unknown to the expected reason. If it is None, unknown checks are not
-    compared.
+    `unknown` maps each check that must report the status "unknown" to the expected reason. If `unknown` is None, checks
+    with that status are not compared.
     """
 
     name: str
@@ -161,7 +163,7 @@ def load() -> list[Fault]:
 
 
 def seams() -> list[dict[str, str]]:
-    """Return the checks that have no lab fault, each with the reason and the file that tests it."""
+    """Return the checks that cannot be made to fail on a lab host, each with the reason and its other test."""
     listed: list[dict[str, str]] = _read()["seams"]
     return listed
 
@@ -221,7 +223,7 @@ def _link(path: str) -> str:
 
 
 def _source(seam: Mapping[str, str]) -> str:
-    """Return the "Data" cell: where the test of a check gets its input from."""
+    """Return the text for README.md's "Data" column, which says where the test of a check gets its input from."""
     if "recorded" in seam:
         return f"recorded: {_link(seam['recorded'])}"
     return "live run" if seam["test"].startswith("tests/integration/") else "synthetic"

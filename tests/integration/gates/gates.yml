@@ -1,13 +1,15 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs our audit and then Kubespray's own, unmodified checks on the same hosts with the same variables. The roles are
-# called directly, because a full Kubespray run spends a long time installing software between its checks.
+# Runs this collection's audit, which predicts the results of Kubespray's assertions, and then the unmodified assertions
+# themselves, on the same hosts and variables. Kubespray's roles are called directly, because a full run spends a long
+# time installing software between its assertions.
 - name: One connection
   hosts: all[0]
   gather_facts: false
   tasks:
-    # All inventory hosts are the same machine and share this connection. Opening several at once is sometimes refused.
+    # Open one SSH connection first. All inventory hosts are the same machine and share it, and opening several at once
+    # is sometimes refused.
     - name: Make it
       ansible.builtin.ping:
 
@@ -20,7 +22,8 @@
       ansible.builtin.setup:
         gather_subset: ["!all", network, hardware]
 
-    # Fake the facts that the single lab host cannot have. Cacheable facts also appear in ansible_facts.
+    # Override facts with values that the single lab host cannot really have. `cacheable` makes them appear in
+    # ansible_facts too.
     - name: Facts of a host that the lab cannot have
       ansible.builtin.set_fact:
         "{{ item.key }}": "{{ item.value }}"
@@ -56,8 +59,8 @@
 - name: Kubespray's version check, groups and validate_inventory
   ansible.builtin.import_playbook: kubernetes_sigs.kubespray.boilerplate
 
-# preinstall depends on the role adduser. Run it once here: all inventory hosts are the same machine, so parallel runs
-# would compete for the lock on /etc/passwd.
+# Run Kubespray's adduser role once, before the preinstall role that depends on it. All inventory hosts are the same
+# machine, so parallel runs would compete for the lock on /etc/passwd.
 - name: The user that Kubespray makes on each host
   hosts: all[0]
   gather_facts: false

@@ -26,7 +26,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "notification"
     CALLBACK_NAME = "record"
-    # Loaded from its directory, so that callbacks_enabled in ansible.cfg needs no change.
+    # Enable this callback without an entry in callbacks_enabled, so that the ansible.cfg under test needs no change.
     CALLBACK_NEEDS_ENABLED = False
 
     def __init__(self):

@@ -1,8 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# How to make each of Kubespray's checks fail. The entries of `hosts` share one run, in which each host stops at its own
-# check. Each entry of `runs` needs its own run, because Kubespray runs these checks once for all hosts.
+# The variables that make each of Kubespray's assertions fail. The entries of `hosts` share one playbook run, with one
+# host per assertion. Each entry of `runs` needs a separate run, because Kubespray evaluates that assertion once for all
+# hosts.
 hosts:
   stop_if_non_systemd_os_type: {gate_facts: {ansible_service_mgr: sysvinit}}
   stop_if_the_os_does_not_support: {gate_facts: {ansible_distribution: BeOS}}

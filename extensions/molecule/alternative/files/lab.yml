@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Guests with faults for the scenario with non-default variables: an SSH user without sudo, and a sudo that takes 20 s.
+# The container hosts for the molecule scenario with non-default variables. Two faults are built in: an SSH user without
+# sudo, and a sudo that takes 20 s.
 name: molecule
 hosts:
   - {name: a1, address: 10.91.2.11, faults: [no_sudo, wrong_hostname]}

@@ -12,7 +12,8 @@ firewall:
     ansible_python_interpreter: /usr/bin/python3
     ansible_ssh_timeout: 120
     ansible_pipelining: true
-    # The port is only in ssh's arguments, so the role must find it on the host.
+    # Give the SSH port only as an ssh argument, not as ansible_port, to test that the prepare role detects the port on
+    # the host.
     ansible_ssh_common_args: >-
       -F {{ inventory_dir }}/../../../../.lab/molecule-firewall/ssh_config -o Port=2222
       {{ molecule_bastion | default('') }}

@@ -18,7 +18,7 @@ OWN_AND_PEER = {"f1": ("10.132.1.11", "10.132.1.12"), "f2": ("10.132.1.12", "10.
 def test_only_public_ports_are_open_from_outside_the_allowed_sources(host: Host) -> None:
     address = OWN_AND_PEER[host.backend.get_hostname()][0]
     socket.create_connection((address, 2222), 30).close()
-    # Nothing listens on the other ports, so "refused" means that the packet has passed the firewall.
+    # Nothing listens on ports 443 and 10250, so "connection refused" shows that the firewall let the packet through.
     with pytest.raises(ConnectionRefusedError):
         socket.create_connection((address, 443), 30)
     with pytest.raises(OSError, match=r"timed out|No route"):

@@ -30,7 +30,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
     CALLBACK_NAME = "k8n_results"
-    # Loaded from its directory, so that callbacks_enabled holds only the measured callbacks.
+    # Enable this callback without an entry in callbacks_enabled, which must list only the callbacks being measured.
     CALLBACK_NEEDS_ENABLED = False
 
     def __init__(self) -> None:
@@ -45,7 +45,8 @@ class CallbackModule(CallbackBase):
         self._task += 1
 
     def _ended(self, state: str, result: Any) -> None:
-        # Omit warnings: since ansible-core 2.19 they include one for every conversion of facts to variables.
+        # Leave warnings out of the comparison: since ansible-core 2.19, a result has one for every conversion of facts
+        # to variables.
         came = {key: value for key, value in result._result.items() if key != "warnings"}
         text = json.dumps(came, sort_keys=True, default=repr)
         digest = hashlib.sha256(_EACH_TIME.sub("", text).encode()).hexdigest()[:16]

@@ -20,7 +20,7 @@ short_description: For tests/bench/control_node
 description: Answers for a host that has nothing to change, with the facts in the file K8N_FACTS.
 """
 
-# An AnsiballZ payload contains the module's full name in quotes.
+# Extracts the module name from the payload that Ansible sends to a host (AnsiballZ), which has the full name in quotes.
 _MODULE = re.compile(rb"'ansible(?:\.modules|_collections\.[\w.]+)\.(\w+)'")
 _FOLDER = re.compile(r"echo (ansible-tmp-[\d.-]+)=")
 _COMMAND = {"rc": 0, "stdout": "", "stderr": "", "cmd": "", "start": "", "end": "", "delta": ""}

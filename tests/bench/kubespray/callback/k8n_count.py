@@ -25,7 +25,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
     CALLBACK_NAME = "k8n_count"
-    # Loaded from its directory, so that callbacks_enabled stays as in the measured settings.
+    # Enable this callback without an entry in callbacks_enabled, which must stay as in the ansible.cfg being measured.
     CALLBACK_NEEDS_ENABLED = False
 
     def __init__(self) -> None:
