@@ -68,8 +68,8 @@ def locate(nodes: Sequence[Node], zones: Zones, mistakes: Mistakes) -> list[str]
             for address, around in located:
                 if around is None or int(address) not in around.edges:
                     continue
-                # The default /24 or /64 zones are only a guess. A range that crosses their boundary shows that the
-                # subnet is larger.
+                # Without the `zones` option, the /24 or /64 subnet is only a guess. If the entry's range continues
+                # across that subnet's boundary, the real subnet is larger, so a .0 or .255 address is accepted.
                 if zones.given or not _range_continues(nodes, number, address == around.network[0]):
                     edges.add(node.place, _edge(address, around, zones.given))
     if zones.valid:

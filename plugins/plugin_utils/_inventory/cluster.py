@@ -83,7 +83,8 @@ def build_cluster(
         else None
     )
     roles = None
-    # If an invalid entry was dropped from the list, a "too few hosts" error would be misleading.
+    # Assign roles only if every entry of the node list was valid (`complete`). Otherwise hosts are missing, and a "too
+    # few hosts" error would be misleading.
     if complete and kept and _counts_fit(options, len(kept), mistakes) and request is not None:
         roles = choose_roles(request, zone_names, mistakes)
     names = _name_hosts(hosts, zone_names, roles, naming, doubled, mistakes)
@@ -108,7 +109,8 @@ def build_cluster(
     )
     if deployed:
         sticky.keep_names(deployed, cluster)
-    # Check the control plane too: with etcd_deployment_type: kubeadm, its hosts are the etcd members.
+    # Tell preflight that an even number of etcd members is allowed. An even control plane counts too, because with
+    # etcd_deployment_type: kubeadm, the control plane hosts are the etcd members.
     if options.allow_even_etcd and not all(
         len(numbers) % 2 for numbers in (roles.etcd, roles.control_plane)
     ):
@@ -125,7 +127,10 @@ def _items(options: Options, in_file: bool, folder: Path, mistakes: Mistakes) ->
 
 
 def _possible_names(node: Node, naming: Naming | None, zones: Zones) -> Iterable[str]:
-    """Return every name that the node could get, because its role is not known yet."""
+    """Return the names that the node could get from the naming pattern, one for each role.
+
+    Roles are not assigned yet, so an option may refer to the node by any of these names.
+    """
     if node.name is not None:
         return (node.name,)
     zone = zones.find(node.primary)
@@ -197,7 +202,10 @@ def _name_hosts(
     doubled: Container[int],
     mistakes: Mistakes,
 ) -> list[str]:
-    """Return each host's name. If `roles` is None, only the names that do not depend on roles are validated."""
+    """Return each host's name, or "" if it cannot be determined, and report invalid or duplicate names.
+
+    If `roles` is None and the naming pattern contains the role, only explicitly named hosts get a name.
+    """
     if naming is None or (roles is None and naming.uses_role):
         naming = None
     control_plane = set(roles.control_plane) if roles is not None else set()

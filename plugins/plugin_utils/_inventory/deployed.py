@@ -38,11 +38,13 @@ Settings = Mapping[str, Union[str, bool]]
 
 
 class Deployed(NamedTuple):
-    """The content of deployed.json: the control plane and etcd hosts in order, and all hosts.
+    """The content of .k8n/deployed.json, which describes the deployed cluster.
 
-    `workers` is one of WORKERS, or None if none of them describes the workers. `names` maps a host to its etcd member
-    name. `settings` comes from settings(), and `versions` has the keys kubernetes and kubespray; both omit unknown
-    values. `reached` has the ansible_host of each host whose SSH address differs from its listed address.
+    `control_plane` and `etcd` are in group order, and `hosts` has all hosts. `workers` is the value of the ip_list
+    option `workers` that selects the deployed workers, or None if no keyword does. `names` maps a host to its etcd
+    member name. `settings` has the values that Kubespray cannot change on a live cluster, and `versions` has the keys
+    kubernetes and kubespray; both omit unknown values. `reached` has the ansible_host of each host whose SSH address
+    differs from its listed address.
     """
 
     control_plane: tuple[Member, ...]
@@ -98,10 +100,10 @@ def settings(
 def versions(
     kubernetes: str, kubespray: str, before: Deployed | None, installed: bool
 ) -> dict[str, str]:
-    """Return the versions to record for a verified cluster. `before` is the previous record.
+    """Return the Kubernetes and Kubespray versions to store in deployed.json. `before` is the file's old content.
 
-    The hosts do not reveal which Kubespray deployed them. The current one is recorded if it has just run (`installed`)
-    or the Kubernetes version has changed.
+    The hosts do not reveal which Kubespray version deployed them. So `kubespray`, the current version, is stored only
+    if it has just run (`installed`), the Kubernetes version has changed, or no version is stored yet.
     """
     known = before.versions if before else {}
     if not installed and known.get("kubernetes") == kubernetes:
@@ -111,7 +113,7 @@ def versions(
 
 
 def of_groups(groups: Mapping[str, Sequence[str]], addresses: Mapping[str, str]) -> Deployed:
-    """Build the record from the inventory's groups and each host's address."""
+    """Build the content of deployed.json from the inventory's groups and each host's address."""
 
     def members(group: str) -> tuple[Member, ...]:
         return tuple(Member(name, addresses[name]) for name in groups.get(group, ()))
@@ -135,16 +137,19 @@ def of_groups(groups: Mapping[str, Sequence[str]], addresses: Mapping[str, str])
 def leaving(
     before: Deployed | None, inventory: Collection[str], nodes: Collection[str]
 ) -> tuple[Member, ...]:
-    """Return the recorded hosts that are still nodes but no longer in the inventory.
+    """Return the hosts in deployed.json (`before`) that are still Kubernetes nodes but have left the inventory.
 
-    The record is the only remaining source of their addresses.
+    That file is the only remaining source of their addresses.
     """
     known = before.hosts if before else ()
     return tuple(host for host in known if host.name in nodes and host.name not in inventory)
 
 
 def read(folder: Path, mistakes: Mistakes) -> Deployed | None:
-    """Read the record for the inventory plugin, which collects its errors. Other callers use STATE.read()."""
+    """Read deployed.json for the inventory plugin. If it is unreadable, add an error to `mistakes`.
+
+    Callers that want an exception instead use STATE.read().
+    """
     try:
         return STATE.read(folder)
     except StateError as exc:

@@ -29,7 +29,8 @@ FORMS = (
     " 'ip,access_ip', 'name,ip' or 'name,ip,access_ip'"
 )
 _ADDRESS_LIKE = re.compile(r"[0-9.]+|[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*(%.*)?")
-# Names such as 10-1-1-5, db1.dc-1.example.com and 1.2-a.example.com are not ranges.
+# Matches the start of an address range, such as 10.1.1.2-9. It does not match host names with a hyphen, such as
+# 10-1-1-5, db1.dc-1.example.com and 1.2-a.example.com.
 _RANGE = re.compile(r"([0-9]*\.[0-9.]*|[0-9A-Fa-f.]*:[0-9A-Fa-f.:]*)-(?!.*\.[A-Za-z]{2,}$)")
 _OCTET = re.compile(r"[0-9]{1,3}")
 _PORT = re.compile(r"([0-9.]+):[0-9]+")
@@ -154,7 +155,8 @@ def _reason(text: str) -> str:
 def _parse_other(word: str) -> Entry:
     if _RANGE.match(word):
         return _parse_range(word)
-    # 10.1.1.2:22 looks like IPv6 but is an address with a port: left for the caller to explain.
+    # An address with a port, such as 10.1.1.2:22, resembles an invalid IPv6 address. Return it as a name, so that the
+    # caller can give a more specific error.
     if is_address_like(word) and not _PORT.fullmatch(word):
         raise EntryError(f"{show(word)} is not an IP address{_reason(word)}")
     return Entry(word, None, None)

@@ -37,9 +37,10 @@ class Given(NamedTuple):
 
 
 class Hosts(NamedTuple):
-    """The hosts that a key of `vars` can refer to.
+    """The hosts that a key of the ip_list option `vars` can refer to.
 
-    `kept` are their positions in `directory`. `excluded` maps the other positions to the entry that excludes them.
+    `directory` indexes the whole node list, and `kept` has the position in that list of each of `nodes`. `excluded`
+    maps the remaining positions to the location of the `exclude` entry that removed them.
     """
 
     nodes: Sequence[Node]
@@ -52,7 +53,10 @@ class Hosts(NamedTuple):
 def read_given(
     value: object, hosts: Hosts, known_zones: Collection[str], mistakes: Mistakes
 ) -> Given:
-    """Parse the `vars` option. Later keys override earlier ones, and a host's own entry overrides all of them."""
+    """Parse the `vars` option into variables for the group `all` and for each host.
+
+    If several keys select a host, the last key wins. Variables in the host's entry in `nodes` override them all.
+    """
     found: list[dict[str, object]] = [{} for _node in hosts.nodes]
     of_all: Mapping[str, object] = {}
     if not isinstance(value, Mapping):

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-# If the inventory has no k8s_cluster, Kubespray builds it from the other two groups.
+# The groups that hold Kubernetes nodes. If k8s_cluster is missing, Kubespray builds it from the other two.
 NODE_GROUPS = ("k8s_cluster", "kube_control_plane", "kube_node")
 
 # All groups whose hosts Kubespray manages.

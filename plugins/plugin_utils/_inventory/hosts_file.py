@@ -17,7 +17,7 @@ from .._text.outside import address, show
 
 # The variables that hold the address at which other hosts reach a host, in order of preference.
 _ADDRESSES = ("access_ip", "ip", "access_ip6", "ip6", "ansible_host")
-# Only ensures that the name is a single safe word. Host naming rules are checked elsewhere.
+# Matches a name that is a single word, and so safe to write to /etc/hosts. Host naming rules are checked elsewhere.
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
 
 

@@ -16,7 +16,8 @@ from typing import Any, NamedTuple
 from .entries import Entry, EntryError, parse_entry
 from .names import name_mistake
 
-# A comma inside an entry joins its fields (ip,access_ip). Before a space or at the end, it separates entries.
+# Matches the separator between entries: whitespace, or a comma before whitespace or at the end. Any other comma joins
+# the fields of one entry, as in ip,access_ip.
 _SEPARATOR = re.compile(r",?\s+|,$")
 _TOKEN = re.compile(r"[0-9A-Fa-f.:/-]+")
 
@@ -59,7 +60,7 @@ def mentions_address(text: str) -> bool:
 
 
 def host_item(place: str, fields: Mapping[str, str]) -> Item:
-    """A host in the short form name,ip,access_ip if that has the same meaning, otherwise as a mapping."""
+    """Return a host's fields as an entry: the string name,ip,access_ip if it can express them, otherwise a mapping."""
     short = {key: fields[key] for key in ("name", "ip", "access_ip") if key in fields}
     fits = all(
         not name_mistake(value) if key == "name" else is_address(value)

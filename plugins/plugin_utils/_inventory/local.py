@@ -35,9 +35,10 @@ def _binds_anywhere(family: socket.AddressFamily) -> bool:
 
 
 def _is_own_source(address: str, family: socket.AddressFamily) -> bool:
-    """Return whether the kernel would use this address as the source when connecting to it.
+    """Return whether the kernel would use this address as the source of a connection to the same address.
 
-    That is true only for local addresses, but it misses a secondary address in the same subnet.
+    That holds only for addresses of this machine. It does not hold for a secondary address in the same subnet as the
+    primary one, so such an address is not recognized as local.
     """
     with socket.socket(family, socket.SOCK_DGRAM) as probe:
         probe.connect((address, _ANY_PORT))

@@ -129,7 +129,7 @@ def read_variables(
 ) -> Mapping[str, object]:
     """Validate the `vars` of one host, or of several if `of_many` is true.
 
-    Keys of the node entry itself, such as ip or ansible_host, are rejected.
+    Variables that have their own key in a node entry, such as ip or ansible_host, are rejected.
     """
     if value is None:
         return {}

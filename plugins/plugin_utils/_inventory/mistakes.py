@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 from .._text.outside import printable
 
-# Longer messages are truncated.
+# The maximum length of one error or warning, in characters.
 _LONGEST = 2000
 _MAX_SHOWN = 20
 
@@ -34,7 +34,8 @@ class Mistakes:
     """Collects errors and warnings, so that one run reports many of them."""
 
     def __init__(self, is_new_cluster: bool = False) -> None:
-        # An existing cluster's list must keep its meaning, so ambiguous input is then only a warning.
+        # If true, an ambiguous node list is an error. For an existing cluster it is only a warning, so that a list that
+        # has worked before keeps working.
         self.is_new_cluster = is_new_cluster
         self._found: list[str] = []
         self._count = 0
@@ -44,7 +45,7 @@ class Mistakes:
         return self._count
 
     def add(self, place: str, message: str) -> None:
-        # The message quotes user input, which may contain terminal escape sequences.
+        # Sanitize the message with printable(): it quotes user input, which may contain terminal escape sequences.
         if self._count < _MAX_SHOWN:
             self._found.append(printable(f"{place}: {message}", _LONGEST))
         self._count += 1

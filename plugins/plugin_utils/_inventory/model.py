@@ -29,7 +29,7 @@ class Cluster(NamedTuple):
     hosts: list[Host]
     # Group name -> names of its members: hosts, or groups in the case of k8s_cluster.
     groups: dict[str, list[str]]
-    # For the group `all`: the generated variables, and the user's in `given`.
+    # The variables of the group `all`: `variables` are generated, and `given` are set by the user.
     variables: dict[str, object]
     given: Mapping[str, object] = MappingProxyType({})
     # The variables of the SSH jump host, which is not part of the cluster. Empty if there is none.
@@ -66,7 +66,7 @@ def assemble(
 
 
 def _pin(hosts: Sequence[Node], roles: Roles, loose: Sequence[str]) -> str:
-    """Return inventory lines, one per option in `loose`, that pin the current role assignment."""
+    """Return YAML lines that set each option in `loose` so that the hosts keep their current roles."""
 
     def listed(numbers: Sequence[int]) -> str:
         return f"[{', '.join(str(hosts[number].primary) for number in numbers)}]"
@@ -74,7 +74,7 @@ def _pin(hosts: Sequence[Node], roles: Roles, loose: Sequence[str]) -> str:
     lines = {
         "control_plane": listed(roles.control_plane),
         "etcd": listed(roles.etcd),
-        # Until etcd gets dedicated hosts, only the control plane can be excluded from the workers.
+        # etcd has no dedicated hosts yet, so the workers are either all hosts or all but the control plane.
         "workers": "all" if len(roles.workers) == len(hosts) else "exclude_control_plane",
     }
     return "\n".join(f"{option}: {lines[option]}" for option in loose)
@@ -98,7 +98,7 @@ def _host_variables(node: Node, zone: str, local: bool) -> dict[str, object]:
 
 
 def _stacks(nodes: Sequence[Node]) -> Mapping[str, object]:
-    """Return Kubespray's ipv4_stack and ipv6_stack variables if its default, IPv4 only, does not apply."""
+    """Return the ipv4_stack and ipv6_stack variables for an IPv6-only or dual-stack cluster, or {} for IPv4 only."""
     if all(node.ip is None for node in nodes):
         return {"ipv4_stack": False, "ipv6_stack": True}
     if all(node.ip6 is not None and node.ip is not None for node in nodes):

@@ -54,7 +54,7 @@ class Node(NamedTuple):
 
     @property
     def own(self) -> list[Address]:
-        """The host's own addresses, IPv4 first."""
+        """The addresses on the host's interfaces (`ip` and `ip6`), without its access addresses."""
         return [address for address in (self.ip, self.ip6) if address is not None]
 
     @property
@@ -63,7 +63,7 @@ class Node(NamedTuple):
 
     @property
     def addresses(self) -> list[Address]:
-        """All addresses without duplicates: the host's own first, then its access addresses."""
+        """All addresses without duplicates: `ip` and `ip6` first, then `access_ip` and `access_ip6`."""
         found = self.own
         for address in (self.access_ip, self.access_ip6):
             if address is not None and address not in found:

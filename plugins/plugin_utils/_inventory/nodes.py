@@ -98,4 +98,4 @@ def _usable_span(first: Address, last: Address, network: Network | None) -> tupl
         return first, last
     if isinstance(network, IPv4Network):
         return first + 1, last - 1
-    return first + 1, last  # IPv6 has no broadcast; the first address is the router anycast
+    return first + 1, last  # IPv6 has no broadcast, so skip only the router anycast address

@@ -34,8 +34,8 @@ _CONSTRUCTED: dict[str, tuple[type, str]] = {
     "groups": (Mapping, "a mapping of group names to conditions"),
     "keyed_groups": (list, "a list of mappings"),
 }
-# Kubespray's groups, and the options that fill them. They are reserved, because a `groups` condition would add
-# unvalidated hosts.
+# Maps each of Kubespray's groups to the ip_list options that fill it. The `groups` option may not use these names,
+# because it would add hosts to them without validation.
 _OWN_GROUPS = {
     "kube_control_plane": "control_plane",
     "kube_node": "workers",
@@ -99,7 +99,7 @@ def read_options(
     if "nodes" in given and "nodes_file" in given:
         mistakes.add("nodes_file", "nodes is also set; keep one of the two")
     return Options(
-        # K8N_NODES applies only if the file sets neither nodes nor nodes_file.
+        # The default of `nodes` comes from the environment variable K8N_NODES. Ignore it if nodes_file is set.
         nodes=given.get("nodes") if "nodes_file" in given else values["nodes"],
         nodes_file=_text("nodes_file", given.get("nodes_file"), mistakes),
         exclude=values["exclude"],

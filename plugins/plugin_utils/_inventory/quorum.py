@@ -36,7 +36,7 @@ REST, CUT_OFF, NO_SIDE = (
     "no side has a majority",
 )
 
-# The maximum that etcd recommends: more members make each write slower.
+# The largest member count that etcd recommends, because more members make each write slower.
 _MOST = 7
 
 
@@ -156,18 +156,18 @@ class Quorum:
 def propose(
     quorum: Quorum, zones: Mapping[str, str], control_plane: Collection[str]
 ) -> Quorum | None:
-    """Return the best placement on the same hosts, or None if the current one is as good.
+    """Return a better placement of the etcd members on the cluster's hosts, or None if there is none.
 
     `zones` maps each host to its zone, in inventory order.
 
-    An odd member count is kept. For an even count, both odd neighbors are considered: one fewer tolerates as many
-    failures, and one more tolerates an additional failure (if a host is available, up to etcd's recommended 7). A count
-    that survives the loss of any zone is preferred, then the larger one, because a user who chose an even count wanted
-    more fault tolerance.
+    An odd member count is kept. An even count becomes one fewer, which tolerates as many failures, or one more, which
+    tolerates an additional failure (if a host is available, up to etcd's recommended 7). Of these two, a count that
+    survives the loss of any zone is preferred, then the larger one, because a user who chose an even count wanted more
+    fault tolerance.
 
-    If the zones allow it, no zone gets more members than etcd can lose. Otherwise an odd count is left as it is,
-    because one zone holds the majority in any case. Hosts are chosen in this order: current members, control plane
-    hosts, the zone with the fewest members, inventory order.
+    If the zones allow it, no zone gets more members than etcd can lose. If they do not, an odd number of members is not
+    moved, because losing one zone would break quorum in any placement. Hosts are chosen in this order: current members,
+    control plane hosts, the zone with the fewest members, inventory order.
     """
     present = len(quorum.members)
     counts = [present]

@@ -19,9 +19,10 @@ from .mistakes import Mistakes
 from .node import Node
 from .sources import read_items
 
-# Limit the suggestions: each compares a word with every address and name, about a second for 100,000 hosts.
+# The maximum number of "did you mean" hints. Each compares a word with every address and name, which takes about a
+# second for 100,000 hosts.
 _SUGGESTIONS = 10
-# The address keys that a mapping may have in addition to the key that identifies the host.
+# Additional address keys in a mapping that refers to a host. If they are given, they must belong to that same host.
 _OTHER_ADDRESSES = ("ip6", "access_ip", "access_ip6")
 
 
@@ -86,7 +87,10 @@ class Directory:
         addresses: Iterable[Address],
         message: str,
     ) -> None:
-        """Raise EntryError if hosts were found, but none of them has all of these names and addresses."""
+        """Raise EntryError unless one of the nodes at `positions` has all of `names` and `addresses`.
+
+        This rejects an entry that mixes the name of one host with the address of another. Empty `positions` pass.
+        """
         names, addresses = set(names), set(addresses)
         if not positions or not (names or addresses):
             return
@@ -131,9 +135,9 @@ def find_all(
     mistakes: Mistakes,
     excluded: Mapping[int, str] = MappingProxyType({}),
 ) -> dict[int, str]:
-    """Map the position of each node that an option refers to, to the location of the referring entry.
+    """Find the nodes that an option such as `etcd` lists. Return {position in the node list: location of the entry}.
 
-    `excluded` maps the excluded positions to the location of their exclude entry.
+    `excluded` has the same form, for the nodes that the `exclude` option lists.
     """
     before = len(mistakes)
     found: dict[int, str] = {}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Determine each host's effective roles: its groups, unless a Kubespray variable overrides them."""
+"""Determine each host's effective groups. With etcd_deployment_type: kubeadm, they differ from the inventory's."""
 
 from __future__ import annotations
 

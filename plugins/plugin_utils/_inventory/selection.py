@@ -27,7 +27,7 @@ class RoleRequest(NamedTuple):
     etcd: int | list[int] | None
     etcd_placement: str
     workers: str | list[int] | None
-    # The host count from which etcd, or the control plane, gets dedicated hosts. None means never.
+    # The cluster size at which etcd, or the control plane, gets dedicated hosts. None means never.
     dedicated_etcd_from: int | None
     dedicated_control_plane_from: int | None
 
@@ -41,7 +41,8 @@ class Roles(NamedTuple):
     calico_rr: list[int]
     # True if appending hosts to the list cannot change the etcd members.
     etcd_settled: bool
-    # The options that must be set explicitly so that no host changes role when the list grows to dedicated_etcd_from.
+    # The options that the user must set explicitly, so that no host changes its role when the cluster grows to
+    # dedicated_etcd_from hosts.
     loose: tuple[str, ...] = ()
 
 
@@ -113,8 +114,8 @@ def _find_loose(request: RoleRequest, dedicated: bool) -> tuple[str, ...]:
         "workers": request.workers is None,
     }
     loose = tuple(option for option, is_loose in counted.items() if is_loose)
-    # If only etcd is a count, etcd_settled tells whether it can change. If only workers is unset, the members stay and
-    # the workers follow the requested layout.
+    # Two cases need no pinning. If only `etcd` is a count, Roles.etcd_settled already tells whether the members can
+    # change. If only `workers` is unset, no control plane host or etcd member moves.
     return () if loose in (("etcd",), ("workers",)) else loose
 
 
@@ -159,7 +160,8 @@ def _choose_etcd(
     count = _etcd_count(request, len(zones))
     members, settled = _pick(request, zones, count, dedicated)
     if settled and not dedicated and request.dedicated_etcd_from is not None:
-        # The list may grow to the size where the layout changes.
+        # Once the cluster grows to dedicated_etcd_from hosts, etcd gets dedicated hosts. The members count as stable
+        # only if that layout would pick the same ones.
         settled = _pick(request, zones, count, True)[0] == members
     return members, settled
 
@@ -202,7 +204,8 @@ def _rank_spread(hosts: Sequence[int], zones: Sequence[str]) -> tuple[list[_Rank
             held.append(0)
         ranks.append((held[zone], zone))
         held[zone] += 1
-    # An appended host ranks after the other hosts of its zone, or is the first host of a new zone.
+    # The second value has the ranks that a host appended to the list could get: next in an existing zone, or first in a
+    # new zone.
     return ranks, [*zip(held, range(len(held)), strict=True), (0, len(held))]
 
 

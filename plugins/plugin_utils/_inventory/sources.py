@@ -26,7 +26,8 @@ _LINE_END = re.compile(r"\r\n|\r|\n")
 _INVISIBLE = re.compile("[\ufeff\u200b\x1a]")
 # Markdown code fences, and comment lines of JSONC and HCL.
 _MARKUP = re.compile(r"\s*(```\w*\s*|//.*)")
-# A file longer than the sample is parsed only if the sample has few errors.
+# The first _SAMPLE_LENGTH characters of a large file are parsed first. If they have more than _MAX_SAMPLE_ERRORS
+# errors, the file is rejected as not being an address list.
 _SAMPLE_LENGTH, _MAX_SAMPLE_ERRORS = 2**16, 200
 _NO_TEMPLATES = (
     "templates are not evaluated here; write the addresses themselves, or give them in nodes_file"
@@ -93,7 +94,7 @@ def read_nodes_file(
     try:
         path = folder / Path(name).expanduser()
         raw = read_bytes(path)
-    # In this order: unreadable file, NUL in the name, unknown ~user, oversized or endless file.
+    # These mean, in order: an unreadable file, a NUL in the name, an unknown ~user, an oversized or endless file.
     except (OSError, ValueError, RuntimeError, OutsideError) as e:
         reason = e.strerror if isinstance(e, OSError) else e
         mistakes.add(
@@ -103,7 +104,8 @@ def read_nodes_file(
         )
         return []
     utf16 = raw.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    # Names and addresses are ASCII, so a legacy code page affects only comments and ignored columns.
+    # Replace undecodable bytes. Names and addresses are ASCII, so a legacy encoding affects only comments and ignored
+    # columns.
     text = raw.decode("utf-16" if utf16 else "utf-8", errors="replace")
     if "\0" in re.sub("#.*", "", text):
         mistakes.add(option, f"{name} is not a text file; save it as CSV or plain text in UTF-8")
@@ -125,9 +127,10 @@ def read_nodes_file(
 
 
 def _errors_in(sample: str, only: Sequence[str]) -> int:
-    """Count the errors in the beginning of a file.
+    """Count the parse errors in `sample`, the beginning of a node list file.
 
-    A single word on a line does not count, because it may be a DNS name. Quotes left by a truncated array are ignored.
+    A single word on a line is not an error, because it may be a DNS name. Quotes around a word are ignored, because the
+    sample may end in the middle of an array.
     """
     found = Mistakes()
     words = (

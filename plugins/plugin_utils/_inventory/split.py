@@ -15,16 +15,18 @@ from collections.abc import Collection, Mapping, Sequence
 from .._text.lines import table
 from .._text.words import some
 
-# CPU seconds per batch, measured with preflight: see docs/automation.md, "Sizing".
-_START_SECONDS = 2.7  # the documented 3.6 s include reading an inventory of 300 hosts
+# The CPU seconds that one batch costs: a fixed start, plus a share per inventory host and per host of the batch.
+# Measured with preflight; see docs/automation.md, "Sizing".
+_START_SECONDS = 2.7  # the docs give 3.6 s, which includes reading a 300-host inventory
 _SECONDS_PER_HOST_OF_THE_INVENTORY = 0.003
 _SECONDS_PER_HOST_OF_THE_BATCH = 0.10
 
 
 def size_by_cpu(hosts: int) -> int:
-    """Return the batch size, rounded to 50, at which three quarters of the CPU time goes to the batch's hosts.
+    """Return the batch size at which startup takes a quarter of a batch's CPU time, rounded to a multiple of 50.
 
-    Each batch starts Ansible and reads the whole inventory, so the overhead of small batches grows with the inventory.
+    Each batch starts Ansible and reads the whole inventory of `hosts` hosts, so a larger inventory needs larger
+    batches.
     """
     start = _START_SECONDS + hosts * _SECONDS_PER_HOST_OF_THE_INVENTORY
     return 50 * round(3 * start / _SECONDS_PER_HOST_OF_THE_BATCH / 50)
@@ -45,8 +47,8 @@ def plan(
 ) -> list[list[str]]:
     """Return the batches: first the control plane and etcd hosts, then the workers.
 
-    Each zone's workers are spread evenly over the batches. If `interrupts` is true, each control plane or etcd host
-    gets its own batch, because etcd loses quorum if two of three members are down.
+    Each zone's workers are spread evenly over the batches. `interrupts` is true if the playbook may disrupt hosts. Each
+    control plane or etcd host then gets its own batch, because etcd loses quorum if two of three members are down.
     """
     first = [host for host in hosts if host in core_hosts]
     # split() assigns hosts round-robin, so sorting by zone spreads each zone over the batches.

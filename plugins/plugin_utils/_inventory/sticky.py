@@ -37,7 +37,7 @@ def settle(
     nodes: Sequence[Node],
     mistakes: Mistakes,
 ) -> Options:
-    """Return the options with role counts replaced by the deployed hosts.
+    """Return the options with a count for `control_plane` or `etcd` replaced by the hosts deployed in that role.
 
     `written` are the option names set in the source file. An explicit host list is left unchanged.
     """
@@ -97,7 +97,8 @@ def keep_names(deployed: Deployed, cluster: Cluster) -> None:
         counted = f"etcd{number}"
         name = deployed.names.get(member)
         if name is None:
-            # Prefer etcd<position>: Kubespray tells a joining member about its peers by position, ignoring their names.
+            # Name a new member etcd<position> if that name is free, because Kubespray assumes such names when it gives
+            # a joining member the list of its peers. Otherwise use the first free number after the last position.
             numbers = itertools.chain([number], itertools.count(len(members) + 1))
             free = (f"etcd{each}" for each in numbers)
             name = next(each for each in free if each not in taken)

@@ -20,7 +20,7 @@ from ..items import Item, host_item, is_address, mentions_address
 from ..mistakes import Mistakes
 from ..names import name_mistake
 
-# In order of preference.
+# The headings of a column that holds host names, in order of preference.
 _NAME_HEADINGS = (
     "inventoryhostname", "nodename", "hostname", "name", "host", "node", "servername", "server", "vmname", "vm",
     "machinename", "machine", "computername", "instancename", "virtualmachine", "fqdn", "dnsname",
@@ -35,18 +35,20 @@ _FIELDS = {
 }
 _ADDRESS_WORD = re.compile(r"ip(s|v?[46])?|(ip(v[46])?)?(addr|add?ress(es?)?)")
 _SCOPES = ("private", "public", "internal", "external")
-# Addresses in such a column are not the host's own.
+# A column whose heading has one of these words holds addresses of something other than the host, so it is skipped.
 _OTHER_ADDRESSES = frozenset(
     ("gateway", "gw", "mask", "netmask", "subnet", "dns", "ntp", "vip", "bmc", "ipmi", "ilo", "idrac")
 )  # fmt: skip
-# Columns that a user may expect to take effect but that are ignored, and the options to use instead.
+# Maps a column heading to the ip_list options to use instead. These columns are ignored with a warning, because a user
+# may expect them to take effect.
 _OPTIONS = {
     "role": "control_plane, etcd and workers",
     "zone": "zones",
     "port": "vars",
     "user": "vars",
 }
-# If a table also has a _GUESTS column, a _PLACEMENTS column may name the hypervisors instead of the nodes.
+# Headings in an export of virtual machines. If a table has both kinds, such as "host" and "vm", the "host" column may
+# name the hypervisors instead of the cluster nodes.
 _PLACEMENTS, _GUESTS = ("host", "node", "server"), ("vm", "vmname", "instancename", "machinename")
 _NOT_NODES = _OTHER_ADDRESSES | {"bastion", "jump", "cidr", "network", "lb", "balancer"}
 _EMPTY = ("", "-", "<none>")
@@ -71,14 +73,14 @@ def _key(heading: str) -> str:
 
 
 def _choice(heading: str) -> str:
-    """Normalize a heading for selection by name. Unlike _key(), this keeps non-ASCII letters."""
+    """Normalize a heading for comparison with a name in FILE#NAME. Unlike _key(), keep non-ASCII letters."""
     return re.sub(r"[\W_]+", "", heading.casefold())
 
 
 def is_heading(text: str) -> bool:
     """Whether a column with this heading may hold the hosts' addresses."""
     words = _words(text)
-    # ip-10-0-0-1 is a hostname.
+    # Text with several numbers or an address, such as the hostname ip-10-0-0-1, is data and not a heading.
     if sum(map(str.isdigit, words)) > 1 or mentions_address(text):
         return False
     known = _key(text).removesuffix("s") in (*_FIELDS, *_NAME_HEADINGS, *_SCOPES)
@@ -86,7 +88,7 @@ def is_heading(text: str) -> bool:
 
 
 def names_nodes(key: str) -> bool | None:
-    """Return whether an output's name suggests that it holds node addresses, or None if the name gives no hint."""
+    """Return whether a JSON key or Terraform output name suggests node addresses, or None if it gives no hint."""
     words = {word.removesuffix("s") if word != "dns" else word for word in _words(key)}
     return (
         False if words & _NOT_NODES else is_heading(key) or bool(words & {*_NAME_HEADINGS}) or None
@@ -108,10 +110,11 @@ def choosing(*names: str) -> str:
 
 
 def selected(names: Row, only: Sequence[str], mistakes: Mistakes) -> list[int]:
-    """Return the column positions of the names in `only`, or [] if one is missing or ambiguous."""
+    """Return the positions of the columns named in `only`, or [] after reporting a missing or ambiguous name."""
     positions = []
     for name in only:
-        # Also accept names without their non-ASCII letters, which release 0.3.0 suggests.
+        # Try an exact match first, then looser ones. The last form drops a heading's non-ASCII letters, because the
+        # error messages of release 0.3.0 suggest names in that form.
         forms: list[Callable[[str], str]] = [
             str.strip,
             _choice,
@@ -136,7 +139,7 @@ def selected(names: Row, only: Sequence[str], mistakes: Mistakes) -> list[int]:
 def read_rows(
     header: Row, rows: Sequence[Row], mistakes: Mistakes, only: Sequence[str] = ()
 ) -> Iterator[Item]:
-    """One item per row. A row without an address is an error, so that no host is dropped."""
+    """Yield one entry per table row. A row without an address is an error, so that no host is silently dropped."""
     if only:
         kept, width = selected(header, only, mistakes), len(header.cells)
         header, *rows = (
@@ -157,7 +160,9 @@ def read_rows(
             *(header.cells[rivals[1] if each == rivals[0] else each] for each in columns.values())
         )
         first, second = (show(header.cells[each]) for each in rivals)
-        # A hypervisor's export lists the guest first. Fail instead of guessing, because a node cannot be renamed later.
+        # Two columns could describe the node: the hypervisor's and the virtual machine's. Fail if the chosen one is
+        # clearly the hypervisor's. For a new cluster, also fail if the other one comes first, which is where exports
+        # put the virtual machine: a wrong node name cannot be changed after deployment.
         if _is_hypervisor(header, rows, columns, *rivals) or (
             mistakes.is_new_cluster and rivals[1] == 0
         ):
@@ -225,7 +230,10 @@ def _likely(header: Row, first: int, second: int) -> list[str]:
 
 
 def _rivals(header: Row, rows: Sequence[Row], columns: Mapping[str, int]) -> tuple[int, int] | None:
-    """Return a chosen column that may describe the hypervisor, and the alternative column for the guest."""
+    """Return two column positions if the table may describe both hypervisors and their VMs, otherwise None.
+
+    The first is a column in `columns` that may be the hypervisor's. The second is the VM column to use instead.
+    """
     for field, chosen in columns.items():
         for column, heading in (
             enumerate(header.cells) if _key(header.cells[chosen]) in _PLACEMENTS else ()
@@ -243,9 +251,10 @@ def _rivals(header: Row, rows: Sequence[Row], columns: Mapping[str, int]) -> tup
 def _is_hypervisor(
     header: Row, rows: Sequence[Row], columns: Mapping[str, int], chosen: int, rival: int
 ) -> bool:
-    """Return whether the chosen column must be the hypervisor's.
+    """Return whether the column `chosen` clearly describes the hypervisor, and `rival` the virtual machine.
 
-    That is so if its values repeat, or if the table has a name column and the rival is a plain IP address column.
+    That is so if the values in `chosen` repeat, or if the table has a name column and `rival` has a heading such as "IP
+    address".
     """
     values = [row.cell(chosen) for row in rows if row.cell(chosen)]
     is_address_column = all(

@@ -19,7 +19,7 @@ from ..mistakes import Mistakes
 _FIELD = re.compile(r"""[^\s,;|"']+""")
 _BULLET = re.compile(r"^[-*]\s+")
 _NAME = re.compile(r"\w[\w.-]*")
-# A mistyped address must not become the name of the host before it.
+# Matches a mistyped address such as 10.1.1.300, so that it is reported instead of being taken for a host name.
 _MISTYPED_ADDRESS = re.compile(r"^\d+\.\d|\.\d+$|\.\d+\.\d")
 # Matches the default lines of /etc/hosts, such as localhost.
 _STANDARD_HOSTS = re.compile(
@@ -44,7 +44,10 @@ def is_plain(line: str) -> bool:
 def read_lines(
     lines: Sequence[str], source: str, mistakes: Mistakes, strict: bool
 ) -> Iterator[Item]:
-    """Yield the entries of all lines. If they look like address columns, warn, or fail if `strict` is true."""
+    """Yield the entries of all lines.
+
+    If lines seem to hold several addresses of one host, report a warning, or an error if `strict` is true.
+    """
     rows = {
         f"{source}, line {number}": line
         for number, line in enumerate(map(_content, lines), 1)
@@ -56,7 +59,7 @@ def read_lines(
         )
         return
     suspects = [place for place, line in rows.items() if _looks_like_columns(line)]
-    # One line of addresses separated by spaces is the usual way to list hosts.
+    # Do not report a single line of space-separated addresses, which is the usual way to list several hosts.
     if len(suspects) > 1 or (suspects and re.search(r"\t|,\S", rows[suspects[0]])):
         report = mistakes.add if strict else mistakes.warn
         report(
@@ -97,7 +100,7 @@ def _read_line(line: str, place: str, only_line: bool, mistakes: Mistakes) -> li
     if len(addresses) > 1:
         mistakes.add(place, f"{show(line)} has {len(addresses)} address columns; {_TWO_COLUMNS}")
     elif len(names) == 1 or line.split() == [*addresses, *names]:
-        # In /etc/hosts, aliases follow the canonical name.
+        # The first name is the host's. Any further names are /etc/hosts aliases, and are ignored.
         return [host_item(place, {"name": names[0], "ip": addresses[0]})]
     else:
         mistakes.add(

@@ -34,12 +34,13 @@ _SHELL = re.compile(
     r"""(?:\(([^()]*)\)|"([^"]*)"|'([^']*)')""",
     re.MULTILINE,
 )
-# The lookahead excludes [2001:db8::1] and [section].
+# Matches a list in square brackets, optionally after `name =` or Terraform's tolist( or toset(. The lookahead excludes
+# an IPv6 address such as [2001:db8::1] and an INI header such as [section].
 _BRACKETS = re.compile(
     r"^[ \t]*(?:[\w-]+ *[=:] *)?(?:to(?:list|set)\()?\[(?![\w:-]*\])([^\[\]{}]*)\]", re.MULTILINE
 )
 _ELEMENT = re.compile(r""""([^"]*)"|'([^']*)'|([^\s,]+)""")
-# Quotes, line continuations, and the indexes that `declare -p` prints.
+# The syntax to strip from a shell array: quotes, line continuations, and the indexes that `declare -p` prints.
 _SHELL_SYNTAX = re.compile(r"""["']|\\\n|\[\d+\]=""")
 
 
@@ -50,7 +51,7 @@ def is_json(text: str) -> bool:
 def read_literal(
     text: str, source: str, mistakes: Mistakes, only: Sequence[str] = ()
 ) -> list[Item] | None:
-    """The entries of the list, or None if the text is in none of these formats."""
+    """Return the entries of a JSON list, Terraform output or shell array, or None if the text is none of these."""
     if not is_json(text):
         return None if only else _read_array(text, source, mistakes)
     try:
@@ -61,7 +62,8 @@ def read_literal(
             else _read_json(value, source, mistakes)
         )
     except json.JSONDecodeError as error:
-        # Without -json, Terraform prints a comma after the last element.
+        # `terraform output` without -json prints a trailing comma, which is invalid JSON, so try the more lenient array
+        # parser.
         if not only and (items := _read_array(text, source, mistakes)) is not None:
             return items
         mistakes.add(
@@ -118,9 +120,9 @@ def _read_chosen(value: Any, place: str, mistakes: Mistakes, only: Sequence[str]
 
 
 def _is_doubtful(key: str, value: dict[str, Any]) -> bool:
-    """Return whether `key`, the only output with addresses, may not be the node list.
+    """Return whether `key`, the only Terraform output with addresses, might not list the cluster's nodes.
 
-    The nodes' own output may hold only names, or still be empty.
+    Its name may suggest something else, or the output that is meant to list the nodes may still be empty.
     """
     if (named := names_nodes(key)) is not None:
         return not named and len(value) > 1
@@ -128,7 +130,7 @@ def _is_doubtful(key: str, value: dict[str, Any]) -> bool:
 
 
 def _is_infrastructure(key: str, member: Any) -> bool:
-    """Return whether an output is a bastion, subnet or gateway. Any other address list may be the nodes."""
+    """Return whether a Terraform output describes a bastion, subnet or gateway instead of cluster nodes."""
     found = member["value"] if _is_output(member) else member
     is_host_list = "/" not in str(found) and (
         not isinstance(found, str) or len(split_words(found)) > 1

@@ -18,12 +18,12 @@ from ..items import Item, is_address, mentions_address
 from ..mistakes import Mistakes
 from .columns import Row, is_heading, read_rows
 
-# "#" alone is also the heading of a column of row numbers.
+# Matches a comment line. "#" followed by a delimiter is not a comment, but the heading of a column of row numbers.
 _COMMENT = re.compile(r"\s*#(?![,;\t])")
 _MOST_COLUMNS = 40
 _RULE = re.compile(r"[-=+:|\s]*")
 _CELL = re.compile(r"\S+(?: \S+)*")
-# A title may name the network that the hosts are in.
+# Matches a network in a title above the table, as in "Hosts in 10.0.0.0/24", so that it is not taken for a host.
 _NETWORK_IN_TITLE = re.compile(r"(?<=\w) \(?[0-9a-f.:]+/\d+")
 
 
@@ -67,7 +67,8 @@ def read_table(
                 row.place,
                 "this may be a second address of the host above; remove the line, or fill its first cell",
             )
-    # In a space-aligned table an empty cell is invisible, so later cells could shift into the wrong column.
+    # In a space-aligned table an empty cell is invisible, so the cells after it could be assigned to the wrong columns.
+    # Look for rows in which that has moved an address.
     most = max(map(len, map(_addresses, table.rows)), default=0) if table.is_aligned else 0
     for row in table.rows if most > 1 else ():
         if (
@@ -82,7 +83,7 @@ def read_table(
 
 
 def _is_shifted(row: Row, table: _Table, lines: Sequence[str]) -> bool:
-    """Return whether the row's first address is printed under a later heading than the one it was assigned to."""
+    """Return whether the row's first address is printed to the right of the column that the parser assigned it to."""
     column, (header, line) = (
         _addresses(row)[0],
         (lines[int(each.place.rpartition(" ")[2]) - 1] for each in (table.header, row)),
@@ -136,9 +137,10 @@ def _by_position(lines: Sequence[str]) -> list[str]:
 
 
 def _parse(lines: Sequence[str], delimiter: str, source: str) -> _Table | None:
-    """Parse the lines as a table with this delimiter, or return None.
+    """Parse the lines as a table with this delimiter, or return None if no header row is found.
 
-    The header is the row with the most known headings, one of which must be above the first address.
+    The header is the row with the most known headings among those above the first row with an address. It must have a
+    known heading in a column in which that row has an address.
     """
     try:
         rows = list(_rows(lines, delimiter, source))
@@ -155,7 +157,7 @@ def _parse(lines: Sequence[str], delimiter: str, source: str) -> _Table | None:
         return None
     start = max(candidates)[1]
     header = rows[start]
-    # Concatenated exports repeat the header.
+    # Skip commented-out rows, and repeated header rows, which occur if several exports were concatenated.
     body = [
         row
         for row in rows[start + 1 :]
