@@ -26,7 +26,8 @@ _SECONDS = 60
 def callback_plugins(directory: Path, running: str) -> str:
     """Return the directory of ARA's callback plugin. Raises InitError if ARA is not installed.
 
-    The cluster directory's own Python is used if it exists, otherwise `running`, the current interpreter.
+    ARA is looked up with the Python of the cluster directory's venv if that exists, otherwise with `running`, the
+    current interpreter.
     """
     python = directory / INTERPRETER
     interpreter = str(python) if python.exists() else running

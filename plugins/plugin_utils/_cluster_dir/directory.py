@@ -71,10 +71,10 @@ def resolve(given: str) -> Path:
 
 
 def wrong_cluster_errors(config: str | None, playbooks: Iterable[str], here: Path) -> list[str]:
-    """Return an error if a playbook in or run from this cluster directory would act on another cluster.
+    """Return an error if ANSIBLE_CONFIG (`config`) selects a different cluster than the user is working on.
 
-    `config` is ANSIBLE_CONFIG. A cluster directory's activate script sets it, and it stays in effect in other
-    directories.
+    The intended cluster is the one whose directory holds the playbook, or else the working directory `here`. The
+    mismatch arises because a cluster directory's activate script sets ANSIBLE_CONFIG, which stays set after `cd`.
     """
     if not config:
         return []

@@ -40,7 +40,8 @@ _ASKED_KINDS = "ed25519,ecdsa,rsa"
 _CONNECT_SECONDS = 10
 _HOST_SECONDS = 45
 _AT_ONCE = 32
-# Each scan logs in to the jump host, whose sshd allows ten unauthenticated connections at a time.
+# The number of parallel scans through a jump host. Each scan logs in to it, and sshd allows only ten unauthenticated
+# connections at a time.
 _THROUGH_JUMP_AT_ONCE = 4
 _NAMED = 5
 # The length limit for a scan's error text, which comes from an untrusted peer.
@@ -113,7 +114,7 @@ def _key(line: str) -> Key | None:
         blob = base64.b64decode(fields[2], validate=True)
     except ValueError:  # includes binascii.Error
         return None
-    # The key blob repeats the key type, which must match.
+    # A key blob starts with its length-prefixed key type. Reject the line if that differs from its type field.
     kind = blob[4 : 4 + int.from_bytes(blob[:4], "big")].decode("ascii", "replace")
     return Key(fields[1], fields[2], marker) if kind == fields[1] else None
 
@@ -213,7 +214,8 @@ def _scan(target: Target, command: Run) -> tuple[list[Key], str]:
         "ssh-keyscan", "-T", str(_CONNECT_SECONDS), "-p", str(target.port), "-t", _ASKED_KINDS, "--", target.address,
     ]  # fmt: skip
     if target.jump:
-        # Use the user's own ssh configuration and known_hosts. BatchMode prevents a prompt, which would hang.
+        # Log in to the jump host with the user's ssh configuration and known_hosts, not the cluster's. BatchMode
+        # prevents a prompt, which would hang.
         options = ["-o", "BatchMode=yes", "-o", f"ConnectTimeout={_CONNECT_SECONDS}"]
         argv = ["ssh", *options, "--", target.jump, shlex.join(argv)]
     output, complaint = command(argv, _HOST_SECONDS)
@@ -233,7 +235,8 @@ def _differing(
     for key in shown:
         if key.blob in revoked:
             return [(target, Key(key.kind, key.blob, "@revoked"), key)]
-    # A @cert-authority line can vouch for keys that are not in the file.
+    # Report no mismatch if there is nothing to compare, or if a @cert-authority line covers the host: that CA can vouch
+    # for keys that are not in known_hosts.
     if not shown or not plain or any(key.marker == "@cert-authority" for key in known):
         return []
     by_kind = {key.kind: key for key in shown}

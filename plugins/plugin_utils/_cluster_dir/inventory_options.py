@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Convert init's inventory variables, other than the nodes, to options of the ip_list inventory plugin."""
+"""Convert the init playbook's variables, such as k8n_etcd, to options of the ip_list inventory plugin."""
 
 from __future__ import annotations
 
@@ -121,7 +121,7 @@ def _zones(value: object) -> object:
 
 
 def kept(text: str) -> dict[str, Any]:
-    """Return the options of an inventory that init wrote. They are preserved when the node list is replaced."""
+    """Return the options in an inventory file that init wrote, so that they survive a new node list."""
     try:
         data = yaml.safe_load(text)
         bounded(data)

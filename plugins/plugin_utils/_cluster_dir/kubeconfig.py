@@ -25,7 +25,7 @@ import yaml
 from .._live.addresses import for_clients
 from .._text.outside import OutsideError, bounded, printable, show
 
-# A kubeconfig written by kubeadm is about 6 KiB.
+# The size limit for a fetched kubeconfig. One written by kubeadm is about 6 KiB.
 _MOST_BYTES = 2**18
 _NAME = re.compile(r"[A-Za-z0-9][\w.@:-]{0,252}", re.ASCII)
 # For each path in the kubeconfig: the keys that kubeadm writes, and whether each is required.
@@ -48,7 +48,8 @@ _DATA = (
     "users[0].user.client-key-data",
 )  # fmt: skip
 _SERVER = "clusters[0].cluster.server"
-# kubeadm puts this name into the certificate of every API server. An address from the inventory may be missing there.
+# The tls-server-name for the per-host contexts. kubeadm puts this name into every API server's certificate, which may
+# not list the host's inventory address.
 _CERTIFIED_NAME = "kubernetes"
 
 
@@ -68,8 +69,9 @@ def rebuild(
 ) -> str:
     """Rebuild a host's kubeconfig, given as base64 in `content`. Raises KubeconfigError.
 
-    The server's host is replaced by `address`, unless it is one of the inventory's other API addresses in `known`.
-    Each host in `control_plane` gets an additional context, from its inventory variables alone.
+    The host in the server URL is replaced by `address`, unless it is one of the API addresses in `known`.
+    `control_plane` maps hosts to their inventory variables; each gets an additional context that points at its API
+    server.
     """
     data = _load(content)
     mistakes = [*_wrong_keys(data)] or [*_wrong_values(data)]

@@ -88,7 +88,11 @@ def _of_inventory(source: Path, directory: Path) -> Iterator[Path]:
 
 
 def _extra_variables(directory: Path, known: set[str]) -> list[str]:
-    """Return the deployed settings that came from -e, which a scheduled snapshot cannot include."""
+    """Return the -e options that supplied deployed settings, so that the snapshot can list them as missing.
+
+    A snapshot that is taken without those options, such as a scheduled one, cannot include their values. Files in
+    `known` are not listed.
+    """
     sources: Mapping[str, Mapping[str, str]] = {}
     with contextlib.suppress(StateError):
         sources = record.sources if (record := recorded.STATE.read(directory)) else {}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The first login on the hosts of a new cluster directory. It needs neither Kubespray nor Python on the hosts."""
+"""Test the SSH login to a new cluster's hosts. The test needs neither Kubespray nor Python on the hosts."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ class Answer(NamedTuple):
 
     @property
     def keeps_dns(self) -> bool:
-        """Whether to leave the upstream DNS servers alone: the user has set them, or a kubelet is installed."""
+        """Whether upstream_dns_servers must not be generated: the user has configured DNS, or a kubelet exists."""
         return self.has_dns_settings or "k8n-has-kubelet" in self.output
 
 
@@ -56,7 +56,7 @@ def is_due(directory: Path) -> bool:
 
 
 def read(path: Path) -> list[Answer]:
-    """Read the playbook's results. Return [] if the run failed; preflight then explains why."""
+    """Read the login playbook's results. Return [] if it wrote none; preflight, which runs later, reports why."""
     try:
         return [Answer(**each) for each in json.loads(path.read_bytes())]
     except (OSError, TypeError, ValueError):
@@ -64,7 +64,10 @@ def read(path: Path) -> list[Answer]:
 
 
 def refusal(answers: Sequence[Answer]) -> str:
-    """Return the cause and fix for the first failed host only, to fit on one screen, or "" if none failed."""
+    """Return the cause and fix of a failed login, or "" if none failed.
+
+    Only the first failed host is explained, so that the message fits on one screen.
+    """
     if not (failed := [each for each in answers if each.error]):
         return ""
     first, *others = failed

@@ -27,10 +27,11 @@ class Made:
 
     steps: list[Step]
     record: Record
-    # Additional files that the user does not edit, or only appends to: known_hosts and init.json.
+    # The contents of known_hosts and init.json, by path. Unlike the files in `steps`, they are written even if the user
+    # has changed them.
     more: dict[str, bytes]
     changed: bool
-    # The variables that Kubespray has removed since the last run. The record lists all removed variables.
+    # The variables that Kubespray has removed since init last ran. `record.removed` also has those removed earlier.
     fresh: list[str]
     uses: list[variable_names.Use]
     encrypted: list[str]
@@ -76,7 +77,7 @@ def _prepare(
 
 
 def _other_kubespray(last: Record, kubespray: Path) -> tuple[Record, list[str], dict[str, bytes]]:
-    """Return the record updated for this Kubespray, the newly removed variables, and its sample files."""
+    """Return init's state updated for this Kubespray, the variables it has newly removed, and its sample files."""
     try:
         version = collection.read(kubespray).version
     except collection.KubesprayError as exc:
@@ -93,7 +94,7 @@ def _other_kubespray(last: Record, kubespray: Path) -> tuple[Record, list[str], 
 
 
 def _sample(folder: Path) -> dict[str, bytes]:
-    """The sample's group_vars, by their path in a cluster directory."""
+    """Return the group_vars files of Kubespray's sample inventory, keyed by their path in a cluster directory."""
     found = {
         f"{SAMPLE_FOLDER}/{path.relative_to(folder).as_posix()}": path.read_bytes()
         for path in sorted(folder.rglob("*"))

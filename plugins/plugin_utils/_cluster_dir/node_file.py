@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A file, JSON list or shell array as the value of k8n_nodes."""
+"""Read the node list if k8n_nodes is a file name, a JSON list or a shell array."""
 
 from __future__ import annotations
 
@@ -24,14 +24,15 @@ from .._inventory.sources import read_nodes_file
 from . import names
 from .mistakes import InitError
 
-# No entry or DNS name matches this pattern, so a match is a path even if the file is missing.
+# Matches a value that looks like a file path. No node entry or DNS name matches, so such a value is treated as a path
+# even if the file is missing.
 _PATH = re.compile(
     r"^[@~./]|^[A-Za-z][\w.-]*/|\.(txt|csv|tsv|json|lst|list|ya?ml|ini|xlsx?)(#.+)?$", re.IGNORECASE
 )
 
 
 def read(value: str, warn: Callable[[str], object]) -> list[Any] | None:
-    """The entries, or None if the value is an ordinary list of words. Raises InitError."""
+    """Return the entries in the file or array `value`, or None if it is a plain list of hosts. Raises InitError."""
     mistakes = Mistakes(is_new_cluster=True)
     items = read_literal(value, names.VARIABLE, mistakes)
     if items is None:
@@ -40,7 +41,7 @@ def read(value: str, warn: Callable[[str], object]) -> list[Any] | None:
         items = read_nodes_file(
             value.removeprefix("@"), Path.cwd(), mistakes, option=names.VARIABLE, strict=True
         )
-    # Validate here, while the line numbers are known. DNS names are resolved later.
+    # Validate the entries now, so that errors can name the line in the file. Skip DNS names, which have no address yet.
     find_duplicates(
         read_nodes((item for item in items if not _is_dns_name(item)), mistakes), mistakes
     )
@@ -54,7 +55,10 @@ def read(value: str, warn: Callable[[str], object]) -> list[Any] | None:
 
 
 def _is_dns_name(item: Item) -> bool:
-    """Return whether the item is a DNS name alone on its line. Several words are more likely a title."""
+    """Return whether the item is a DNS name alone on its line.
+
+    A line with several such words is more likely a title than a list of hosts.
+    """
     return isinstance(item.value, str) and names.is_name(item.value) and ", word " not in item.place
 
 
@@ -66,7 +70,7 @@ def _is_path(value: str) -> bool:
         map(valid_entry, split_words(value))
     ):
         return False
-    # A hostname keeps its meaning if a file happens to have the same name.
+    # If the value is also a host name that resolves, treat it as a host and ignore the file of the same name.
     try:
         return not (names.is_name(value) and names.look_up(value))
     except (OSError, UnicodeError):

@@ -67,7 +67,7 @@ class Target:
     local: bool = False
     # The jump host as an ssh destination, or "".
     jump: str = ""
-    # The host's own addresses, which identify the machine even if its name, port or access address changes.
+    # The host's `ip` and `ip6`, which identify the machine even if its name, SSH port or access address changes.
     own: Sequence[str] = field(default=(), compare=False)
     groups: Sequence[str] = field(default=(), compare=False)
 
@@ -198,7 +198,10 @@ def dropped(before: Iterable[Target], after: Iterable[Target]) -> str:
 
 
 def ignored(given: Iterable[Target], there: Iterable[Target]) -> str:
-    """Return a message about given hosts that are not added because the user has edited the inventory, or ""."""
+    """Return a message about the hosts in k8n_nodes that the user-edited inventory lacks, or "" if there are none.
+
+    init does not overwrite an edited inventory, so it cannot add them.
+    """
     names = _not_among(given, there)
     if not names:
         return ""

@@ -34,10 +34,10 @@ def of_inventory(
     last: record.Record,
     overwrite: Collection[str] = (),
 ) -> dict[str, Any]:
-    """Merge the requested options with those that an earlier run wrote to the inventory.
+    """Merge the requested options with those that an earlier init run wrote to the inventory.
 
-    Raises InitError if options are requested but the inventory will not be rewritten: `entries` is empty, or the user
-    has edited the file.
+    Raises InitError if options are requested but cannot be applied because the inventory will not be rewritten: no
+    nodes (`entries`) were given, or the user has edited the file.
     """
     found = inventory_options.options(requested)
     there = inventory.is_file()

@@ -25,7 +25,8 @@ REMOVE = "removed"
 REPLACE = "replaced"
 KEEP = "yours"
 SAME = "same"
-# The directory for the files copied from Kubespray's sample, which a later Kubespray may no longer have.
+# The subdirectory with the files copied from Kubespray's sample inventory. If a newer sample lacks one of them, init
+# removes it unless the user has edited it.
 SAMPLE_FOLDER = "group_vars"
 
 
@@ -38,7 +39,8 @@ class Step:
     before: bytes | None
     # The generated content, even if it is not going to be written.
     after: bytes | None
-    # For a kept file: why it belongs to the user, and whether the generated content has changed since the last write.
+    # If init leaves the file alone (KEEP), `why` is the reason, and `news` is true if the generated content has changed
+    # since init last wrote the file.
     why: str = ""
     news: bool = False
 
@@ -118,7 +120,8 @@ def _step(directory: Path, path: str, after: bytes, last: str | None) -> Step:
     if _behind_link(directory, path):
         return Step(path, KEEP, before, after, _LINK, news)
     if before is None:
-        # Recreate a deleted inventory: it is generated only if nodes were given, which would otherwise be lost.
+        # A file that the user deleted stays deleted, except for the inventory. That is generated only if the user has
+        # just given a node list, which would otherwise be lost.
         return (
             Step(path, MAKE, None, after)
             if last is None or path == nodes.FILE
@@ -163,5 +166,5 @@ def checksums(steps: Collection[Step], written: Mapping[str, str]) -> dict[str, 
     handled = {step.path for step in steps}
     if not any(is_sample(path) for path in handled):
         return kept
-    # Drop the files of an older sample that are neither in the new sample nor on disk.
+    # Forget the checksums of files from an older sample that are neither in the new sample nor on disk.
     return {path: value for path, value in kept.items() if path in handled or not is_sample(path)}

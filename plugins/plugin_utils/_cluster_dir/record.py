@@ -31,7 +31,8 @@ class Record:
     files: Mapping[str, str] = field(default_factory=dict)
     # All variables that this Kubespray defines.
     variables: tuple[str, ...] = ()
-    # Maps each variable removed since the first run to the version that removed it and guesses of its new name.
+    # Maps each variable that Kubespray has dropped since init first ran to the Kubespray version that dropped it and to
+    # guesses of its new name.
     removed: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
 
     def text(self) -> str:

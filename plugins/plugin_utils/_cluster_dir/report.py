@@ -91,7 +91,11 @@ def variables(
     fresh: Sequence[str],
     width: int,
 ) -> str:
-    """Format the variables that Kubespray has removed: where the user sets them, then the other `fresh` ones."""
+    """Format the report on variables that Kubespray has removed.
+
+    First come those that the user still sets (`uses`), with file and line, then the rest of the newly removed ones
+    (`fresh`).
+    """
     if not fresh and not uses:
         return ""
     lines = []

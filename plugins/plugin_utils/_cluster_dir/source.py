@@ -60,10 +60,11 @@ def choose(
     repository = repository or collection.SOURCE
     local = expand(repository, _SOURCE)
     if local.is_dir():
-        # git ignores --depth for a plain path.
+        # Use a file:// URL, because git ignores --depth when it clones from a plain path.
         repository = f"file://{local.resolve()}"
     elif secrets.in_url(repository):
-        # Every local user can read git's arguments, so reject the URL. The message does not quote it either.
+        # Reject a URL with credentials, because every local user can read git's arguments. For the same reason, do not
+        # quote it in the message.
         mistakes.append(
             Fix(
                 f"{_SOURCE}: the URL contains credentials. Remove them, and use a git credential helper.",

@@ -64,9 +64,9 @@ def mistakes(inventories: Collection[str], limit: str | None) -> list[str]:
 
 
 def needs_controller(path: Path, wanted: str, installed: str | None) -> bool | None:
-    """Return whether Kubespray must be installed into the directory, or None if the user has to decide.
+    """Return whether k8n.cluster.controller must install Kubespray into `path`, or None if the user must decide.
 
-    `wanted` is kubespray_version. `installed` is the version of the collection that this Ansible finds.
+    `wanted` is kubespray_version. `installed` is the version of the Kubespray collection that this Ansible finds.
     """
     inside = (path / source.CURRENT).is_dir()
     if wanted in ("", "installed"):
@@ -99,7 +99,7 @@ def command(
         rest += ["-e", json.dumps(not_given)]
     words = [str(path / SITE), *rest]
     typed = ("ansible-playbook", *words)
-    # Pass the original command line, so that the child run can tell the user how to resume.
+    # Pass this run's command line to the site.yml run, which prints it as the command to resume after a failure.
     environment = {TYPED: json.dumps(list(argv))}
     script = path / "activate"
     if script.is_file():
@@ -111,7 +111,7 @@ def command(
 
 
 def closing(path: Path) -> str:
-    """Return the final message, which is printed after the snapshot's output."""
+    """Return the final message of k8n.cluster.up, which tells the user how to enter the cluster directory."""
     activate = " && . ./activate" if (path / "activate").is_file() else ""
     return f"\nDONE. To work on this cluster:\n  cd {shlex.quote(str(path))}{activate}"
 

@@ -7,7 +7,8 @@
 
 """Choose upstream_dns_servers for a new cluster.
 
-Without them, DNS pods forward to the kubelet's resolv.conf, to which Kubespray's last play adds those pods.
+Without that variable, the DNS pods forward queries to the servers in the host's resolv.conf. Kubespray's last play adds
+the cluster DNS to that file, so a restarted DNS pod would forward to itself.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host.names import nam
 
 from .._text.outside import address
 
-# This name sorts first, so every other file overrides it.
+# The generated file that sets upstream_dns_servers. Its name sorts first, so the user's files override it.
 FILE = Path("group_vars/all/00-upstream-dns.yml")
 # Kubespray's default cluster DNS addresses, which an earlier cluster may have left in resolv.conf.
 _CLUSTER_DNS = ("169.254.25.10", "10.233.0.0/18", "fd85:ee78:d8a6:8607::1000/116")

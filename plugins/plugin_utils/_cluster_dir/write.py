@@ -17,7 +17,7 @@ from . import record
 from .mistakes import InitError
 from .plan import REMOVE, REPLACE, Step
 
-# The directory will hold the cluster's credentials.
+# Modes for the cluster directory and its files. Only the owner has access, because it will hold credentials.
 PRIVATE_DIRECTORY = 0o700
 PRIVATE_FILE = 0o600
 # The mode for parents of the cluster directory, limited by the umask.
