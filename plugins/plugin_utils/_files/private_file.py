@@ -21,7 +21,7 @@ def write(path: Path, content: str | bytes, mode: int = 0o600) -> None:
     try:
         with os.fdopen(handle, "wb") as file:
             file.write(content.encode() if isinstance(content, str) else content)
-            # Otherwise a power loss can leave an empty file under the final name.
+            # Flush to disk before the rename. Otherwise a power loss can leave an empty file under the final name.
             file.flush()
             os.fsync(file.fileno())
         os.chmod(temporary, mode)

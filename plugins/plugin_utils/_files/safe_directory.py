@@ -56,7 +56,8 @@ def mistakes(path: Path, variable: str) -> list[str]:
     found: list[str] = []
     for place, directory in enumerate(there):
         below = there[place + 1].stat().st_uid if place + 1 < len(there) else None
-        # The sticky bit does not protect the target directory itself: others could create the missing files in it.
+        # In a parent such as /tmp, the sticky bit keeps other users from replacing a trusted user's subdirectory. It
+        # does not help on `path` itself, where they could still create files that do not exist yet.
         sticky_helps = directory != whole and (below is None or below in _trusted())
         found += _mistakes(directory, variable, sticky_helps)
     return found

@@ -37,7 +37,7 @@ def decrypt(source: Path, target: Path, identity: Path) -> None:
 
 
 def _run(arguments: Sequence[str], source: Path, target: Path) -> str | None:
-    """Run age and return its error, or None. A new session keeps it from prompting for a passphrase."""
+    """Run age and return its error, or None. It runs without a terminal, so it cannot prompt for a passphrase."""
     with source.open("rb") as reading, target.open("wb") as writing:
         try:
             done = subprocess.run(

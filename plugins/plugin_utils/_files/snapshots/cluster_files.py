@@ -23,7 +23,7 @@ from .options import StoreError, plain_str
 PREFIX = "cluster-directory/"
 # The manifest key that lists, one per line, the files that Ansible loads but the snapshot does not contain.
 LACKS = "lacks"
-# In order of importance.
+# The files of the cluster directory to store. The most important come first, in case the size limit is reached.
 _PATTERNS = (
     *(f".k8n/{name}" for name in (*SHARED, "key.json", ".gitignore")),
     "credentials", "group_vars", "host_vars", "ansible.cfg", "known_hosts", ".gitignore", "*.yml", "*.yaml", "*.ini",
@@ -37,10 +37,11 @@ _READS_FILE = re.compile(
     r"""(lookup|query|q)\(\s*["'][\w.]*(file|template|ini|password|unvault)["']|import_|include_"""
 )
 _ACCESS = re.compile("private_key_file|password_file|_identity")
-# The archive's reader holds at most 64 MiB, certificates included.
+# The total size limit for these files. It leaves room for the certificates within the 64 MiB that can be read back from
+# a snapshot.
 _MAX_BYTES = 32 * 2**20
 _HEADER_BYTES = 1024
-# A larger file is not searched for the names of other files.
+# Files up to this size are searched for references to other files that the snapshot should include.
 _MAX_SOURCE_BYTES = 2**20
 
 
@@ -88,7 +89,8 @@ def collect(
             paths.extendleft(
                 path.parent / os.path.expanduser(each) for each in _NODES_FILE.findall(text)
             )
-            # Store only YAML files and templates. Any other file may be a password that was deliberately kept separate.
+            # Of the files that this one refers to, store only YAML files and templates. List the others as omitted,
+            # because they may hold a password that the user deliberately keeps separate.
             for each in _references(text, path.parent, directory):
                 (paths if each.suffix in _SUFFIXES else lacking).append(each)
     if (directory / "collections").is_dir():
@@ -97,14 +99,18 @@ def collect(
 
 
 def _is_stored(path: Path) -> bool:
-    """Return whether the path is a regular file or directory. A pipe, for example, cannot be read twice."""
+    """Return whether the path is a regular file or directory, the only kinds that a snapshot stores.
+
+    A pipe, for example, has already been consumed by Ansible.
+    """
     return os.path.isfile(path) or os.path.isdir(path)
 
 
 def _references(text: str, parent: Path, directory: Path) -> Iterator[Path]:
-    """Yield the existing local files that `text` mentions.
+    """Yield the existing files on the control node whose paths appear in `text`.
 
-    An absolute path is assumed to be on a host, unless a lookup or include reads it.
+    An absolute path outside the cluster directory is assumed to refer to a managed host, and is skipped unless a lookup
+    or include reads it.
     """
     for line in (
         re.split(r"(?:^|\s)#", each)[0] for each in text.splitlines() if not _ACCESS.search(each)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether a snapshot could rebuild the cluster as it is now."""
+"""Summarize the keys and state files in a snapshot, to tell whether it could still rebuild the cluster."""
 
 from __future__ import annotations
 
@@ -56,15 +56,15 @@ def _parse(data: Mapping[str, Any]) -> Coverage:
     )
 
 
-# The coverage is stored, because reading a snapshot needs the private key if it is encrypted, and is slow if it is
-# large.
+# Caches the Coverage of the newest snapshot. Reading the snapshot itself is slow if it is large, and needs the private
+# key if it is encrypted.
 STATE = StateFile(
     DIRECTORY / "snapshot.json", 1, _parse, deleting("Delete it, and take a snapshot.")
 )
 
 
 def record(directory: Path, path: Path, content: archive.Archive) -> None:
-    """Store the coverage of a snapshot, unless it lacks the keys. Raises StateError and OSError."""
+    """Cache a snapshot's Coverage, unless the snapshot lacks the Kubernetes keys. Raises StateError and OSError."""
     if store.kind(path) != store.WITHOUT_KEYS:
         STATE.write(directory, STATE.dumps(_of_archive(path, content)._asdict()))
 

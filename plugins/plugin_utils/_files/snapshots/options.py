@@ -66,7 +66,7 @@ class Options:
         value = self._value(RECIPIENTS, [])
         listed = value if isinstance(value, (list, tuple)) else str(value).split(",")
         keys = [str(each).strip() for each in listed]
-        # The value is not shown: the likely mistake is a private key.
+        # Do not quote the value in the error, because the user may have given a private key by mistake.
         if not all(key.startswith(("age1", "ssh-")) and key.isprintable() for key in keys):
             raise StoreError(
                 f"{RECIPIENTS} must be a list of public keys that start with age1 or ssh-."
@@ -86,7 +86,7 @@ class Options:
 
     @property
     def copied(self) -> Path:
-        """The file with the name of the last copied snapshot, then the hosts that have it, one per line."""
+        """The state file that names the last snapshot copied to hosts, then those hosts, one per line."""
         return self.inventory_dir / ".k8n" / "snapshot-copies"
 
     @property
@@ -110,7 +110,7 @@ class Options:
         return any(name in each for each in self._sources)
 
     def identity_file(self, loader: Any) -> Path | None:
-        """The key file, decrypted if it is in Ansible Vault."""
+        """Return the path of the age private key, or of a decrypted copy if it is in Ansible Vault."""
         path = self.identity
         try:
             return path and Path(loader.get_real_file(str(path)))
@@ -126,7 +126,7 @@ class Options:
 
     def _path(self, name: str) -> Path | None:
         value = self._value(name, "")
-        # Up to ansible-core 2.18, a template with an undefined variable is returned unrendered.
+        # Reject "{{" too: up to ansible-core 2.18, a template with an undefined variable is returned unrendered.
         if not isinstance(value, str) or "{{" in value:
             raise StoreError(f"{name} is {show(value)}; expected a path on the control node.")
         return self.inventory_dir / os.path.expanduser(plain_str(value)) if value else None

@@ -55,7 +55,8 @@ def kind(path: Path) -> str:
 
 
 def file_name(time: str, content: archive.Archive, encrypted: bool, automatic: bool = False) -> str:
-    # Test for sa.key, because a cluster with an external CA has no ca.key.
+    # Use the service account key, not ca.key, to tell whether the snapshot has the Kubernetes keys: a cluster with an
+    # external CA has no ca.key.
     has_keys = "kubernetes/sa.key" not in content.missing
     label = WITHOUT_KEYS if not has_keys else AUTOMATIC if automatic else REQUESTED
     return f"{time}{label}.tar.gz{'.age' if encrypted else ''}"
@@ -88,9 +89,10 @@ def add(
     automatic: bool = False,
     lacking: Sequence[str] = (),
 ) -> tuple[Path, archive.Archive]:
-    """Store staging/etcd.tar.gz, adding the keys in staging/pki if it comes from a dedicated etcd host.
+    """Store the fetched archive staging/etcd.tar.gz as a snapshot, and return its path and content.
 
-    `attached` are the files of the cluster directory, and `lacking` lists the files that were omitted.
+    An archive from a dedicated etcd host lacks the Kubernetes keys, so they are added from staging/pki. `attached` are
+    the files of the cluster directory, and `lacking` lists the files that were omitted.
     """
     source, database = staging / "etcd.tar.gz", staging / archive.DATABASE
     try:
@@ -124,8 +126,8 @@ def add(
 def prune(new: Path, kept: int, unfinished: int | None = None) -> list[Path]:
     """Keep the newest `kept` snapshots of the same kind as `new` (0 keeps all). Delete and return the rest.
 
-    `new` is always kept, even if the clock was set back. So is the first snapshot taken since `unfinished`, the start
-    time of an unfinished change.
+    `new` is always kept, even if the clock was set back. `unfinished` is the start time of an apply that has not
+    completed. The first snapshot since then is kept too, because it holds the state before that apply.
     """
     others = [path for path in snapshots(new.parent) if path != new and kind(path) == kind(new)]
     since = [
@@ -199,7 +201,10 @@ def extract_etcd_certificates(content: archive.Archive, staging: Path) -> list[s
 
 
 def _legacy_keys(path: Path) -> Path:
-    """Release 0.1.0 stored the control plane's keys beside the snapshot of a dedicated etcd host."""
+    """Return the directory beside a snapshot in which release 0.1.0 stored the control plane's keys.
+
+    That release used it for snapshots of a dedicated etcd host.
+    """
     return path.with_name(f"{path.name.partition('.')[0]}.pki")
 
 

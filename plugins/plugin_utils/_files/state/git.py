@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Keep the shared state files in git, and the rest of .k8n out of it."""
+"""Keep the state files that a team must share in git, and the rest of the .k8n directory out of git."""
 
 from __future__ import annotations
 
@@ -20,14 +20,18 @@ from .. import private_file
 from .store import DIRECTORY
 
 SHARED = ("deployed.json", "hosts.json", "init.json", "settings.json")
-# These rules override "/.k8n/*" in the parent .gitignore, whichever release of init wrote that file.
+# The content of .k8n/.gitignore: ignore everything except the SHARED files. It takes precedence over a "/.k8n/*" rule
+# in the cluster directory's .gitignore.
 RULES = "*\n" + "".join(f"!/{name}\n" for name in (".gitignore", *SHARED))
 _PRIVATE = ("artifacts", "batches", "credentials", "logs", "reports")
 _TIMEOUT_SECONDS = 20
 
 
 def protect(directory: Path) -> None:
-    """Write .k8n/.gitignore unless it exists. Errors are ignored: writing the state file then reports the cause."""
+    """Write .k8n/.gitignore unless it exists.
+
+    Errors are ignored, because the caller writes a state file there next, and reports the same problem.
+    """
     path = directory / DIRECTORY / ".gitignore"
     with contextlib.suppress(OSError):
         if not path.exists():
@@ -36,7 +40,10 @@ def protect(directory: Path) -> None:
 
 
 def warnings(directory: Path) -> Iterator[str]:
-    """Warn about shared files that git ignores and, if init made the directory, private ones that it does not."""
+    """Yield warnings if git ignores a SHARED state file, or does not ignore a private directory such as credentials.
+
+    Private directories are checked only if init created the cluster directory.
+    """
     shared = [str(DIRECTORY / name) for name in SHARED if (directory / DIRECTORY / name).is_file()]
     from_init = (directory / DIRECTORY / "init.json").is_file()
     private = [name for name in _PRIVATE if from_init and (directory / name).is_dir()]
@@ -50,7 +57,7 @@ def warnings(directory: Path) -> Iterator[str]:
         )
     except (OSError, subprocess.SubprocessError):
         return
-    # git exits with 128 outside a repository.
+    # Any other status, such as 128 outside a git repository, leaves nothing to warn about.
     if done.returncode not in (0, 1):
         return
     ignored = done.stdout.decode(errors="replace").splitlines()

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Record unfinished operations: how to resume them, and an upgrade's progress. Functions raise StateError."""
+"""Track unfinished operations (runs of apply, maintain, restore or up) in .k8n/operation.json.
+
+The file holds the command that resumes each one, and the progress of an upgrade. Functions raise StateError.
+"""
 
 from __future__ import annotations
 
@@ -22,14 +25,17 @@ from .store import DIRECTORY, StateFile, deleting
 
 APPLY, MAINTAIN, RESTORE, UP = "apply", "maintain", "restore", "up"
 RUNNING, INTERRUPTED, FAILED, FINISHED = "running", "interrupted", "failed", "finished"
-# The log of the last operation's output after it lost its terminal.
+# The file that receives the output of apply, maintain, restore or up if the terminal is closed during the run.
 OUTPUT = DIRECTORY / "operation.log"
 _T = TypeVar("_T")
 
 
 @dataclass
 class Attempt:
-    """The last run of an operation. `command` contains no secrets. A killed run stays RUNNING in the file."""
+    """The last run of apply, maintain, restore or up.
+
+    `command` has its secrets masked. A killed run cannot update the file, so its `state` stays RUNNING.
+    """
 
     command: str = "ansible-playbook k8n.cluster.apply -b"
     cwd: str = ""
@@ -46,17 +52,17 @@ class Attempt:
 class Upgrade:
     """The progress of an upgrade. Hosts are identified by name."""
 
-    # A digest of the versions and settings that each host gets.
+    # For each host, a digest of the versions and settings that the upgrade installs on it.
     targets: dict[str, str] = field(default_factory=dict)
     done: list[str] = field(default_factory=list)
     # The batches of hosts, in the order in which the current Kubespray run drains them.
     waves: list[list[str]] = field(default_factory=list)
-    # The hosts that the user has cordoned.
+    # The hosts that were cordoned by someone else, which the upgrade must leave cordoned.
     kept: list[str] = field(default_factory=list)
     is_uncordoned: bool = False
-    # The hosts that have completed Kubespray's plays before the first drain.
+    # The hosts on which Kubespray has finished the preparation plays, which precede the first drain.
     prepared: list[str] = field(default_factory=list)
-    # The hosts that had the old kubelet when this attempt began.
+    # The hosts whose kubelet was not yet at the target version when this attempt began.
     outdated: list[str] = field(default_factory=list)
 
     def drains(self, waves: list[list[str]]) -> None:
@@ -64,7 +70,7 @@ class Upgrade:
 
     @property
     def active(self) -> list[str]:
-        """The hosts that Kubespray was working on."""
+        """The hosts that Kubespray was upgrading when it stopped: the unfinished hosts of the first incomplete wave."""
         done = {*self.done}
         return next(
             filter(None, ([host for host in wave if host not in done] for wave in self.waves)), []
@@ -104,7 +110,7 @@ def _typed(kind: type[_T], data: dict[str, Any]) -> _T:
 
 def _parse(data: dict[str, Any]) -> Record:
     started = int(data["started"])
-    # A file written by release 0.3.0 has only `started`.
+    # Release 0.3.0 stored only `started`, so treat such a file as one interrupted apply.
     if "attempts" not in data:
         return Record(started, {APPLY: Attempt(began=started)})
     attempts = {name: _typed(Attempt, each) for name, each in data["attempts"].items()}
@@ -168,9 +174,9 @@ def note_step(directory: Path, step: str) -> None:
 
 
 def settle(directory: Path, *names: str) -> None:
-    """Forget these unfinished operations, because the live cluster shows that they need no resume.
+    """Clear the unfinished runs of `names` (such as APPLY), once the live cluster shows nothing left to resume.
 
-    Does nothing while an operation is running: that operation updates its own record.
+    Does nothing while apply, maintain, restore or up is running, because that run updates operation.json itself.
     """
     if not is_running(directory):
         with editing(directory) as record:
@@ -181,7 +187,10 @@ def settle(directory: Path, *names: str) -> None:
 
 @contextmanager
 def holding(directory: Path) -> Iterator[None]:
-    """Mark the operation as running with a flock. Unlike a PID file, the lock disappears on a kill or reboot."""
+    """Hold a flock that tells other processes that apply, maintain, restore or up is running.
+
+    Unlike a PID file, the lock disappears on a kill or reboot.
+    """
     with ExitStack() as stack:
         with suppress(OSError):
             _lock(stack, directory, fcntl.LOCK_SH)

@@ -47,15 +47,16 @@ class StateError(Exception):
 
 
 class DamagedError(StateError):
-    """The content is invalid. A file that is newer or inaccessible is not damaged."""
+    """A state file's content is invalid. Not raised for a file that is inaccessible or from a newer release."""
 
 
 @dataclass(frozen=True)
 class StateFile(Generic[_T]):
-    """One kind of state file.
+    """The definition of a JSON state file: its path, format version and parser.
 
     `parse` receives the JSON object of any version from `oldest` to `version`, and migrates it. A file without a
-    version has version 0. `recovery` is the fix for a damaged file; {path} in it is replaced by the shell-quoted path.
+    version has version 0. `recovery` is the advice to print if the file is damaged; {path} in it is replaced by the
+    shell-quoted path.
     """
 
     path: Path
@@ -127,7 +128,7 @@ class StateFile(Generic[_T]):
         damaged = before is not None and self.read(directory, adopt) is None
         if text.encode() != before and not check_mode:
             try:
-                # A file that cannot be read back would stop every later run.
+                # Parse the text before writing it, because a file that cannot be read back would stop every later run.
                 self.loads(text)
                 path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
                 if damaged and before:
