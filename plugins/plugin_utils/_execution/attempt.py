@@ -29,11 +29,12 @@ def without_terminal(directory: Path) -> AbstractContextManager[None]:
 
 @contextmanager
 def recorded(directory: Path, name: str) -> Iterator[None]:
-    """Record the enclosed code as an attempt of the operation `name`. Raises StateError.
+    """Record the enclosed code in operation.json as a run of `name`: up, apply, maintain or restore.
 
-    Any exception leaves the operation marked as unfinished.
+    Any exception leaves the run marked as unfinished. Raises StateError.
     """
-    # Keep the record of the running operation. up takes the lock only in its child run, which will be refused.
+    # Do not overwrite the entry of a run that is still in progress. up gets this far because it does not take the
+    # cluster lock itself: the site.yml run that it starts does, and will be refused.
     if name == operation.UP and operation.is_running(directory):
         streams.say(notice.of(directory).text)
         yield
@@ -51,7 +52,8 @@ def recorded(directory: Path, name: str) -> Iterator[None]:
         own.resumes = record.unfinished.get(name, operation.Attempt()).began
         others = {other: each for other, each in record.unfinished.items() if other != name}
         record.attempts = {**others, name: own}
-    # Keep the output file if a stream is lost: an earlier import of the same playbook may be writing to it.
+    # Delete the old operation.log, unless this run has already lost its terminal: then an earlier import of this
+    # playbook in the same run may be writing to it.
     if not any(map(hangup.is_lost, streams.STANDARD[1:])):
         (directory / operation.OUTPUT).unlink(missing_ok=True)
     state = operation.FAILED
@@ -71,8 +73,10 @@ def _end(directory: Path, name: str, own: operation.Attempt, state: str) -> None
         own = record.attempts.get(name, own)
         own.state, own.log = state, journal.Operation.read(journal.own()).log
         if state == operation.FINISHED:
-            # The operation has verified the cluster, so repeating an unfinished restore would only discard its work.
+            # This run has verified the cluster, so also forget an unfinished restore or up. Repeating that restore
+            # would only discard this run's changes.
             record.forget(name, operation.RESTORE, operation.UP)
-        # Also keep a successful attempt if its output went to the file, because the user has not seen the result.
+        # Keep a successful run on record too if its output went to operation.log, because the user has not seen the
+        # result.
         if state != operation.FINISHED or (directory / operation.OUTPUT).exists():
             record.attempts[name] = own

@@ -21,7 +21,7 @@ from . import processes, streams, supervisor
 
 
 class StoppedError(Exception):
-    """This run received a signal or was killed, so no further command may start."""
+    """The Ansible run was interrupted by a signal or killed, so no further command may start."""
 
 
 def run(command: supervisor.Command) -> int:
@@ -30,7 +30,10 @@ def run(command: supervisor.Command) -> int:
 
 
 def supervised(work: Callable[[int, int, int], int]) -> int:
-    """Like run(), for a function that takes `main`, `lifeline` and `output` as supervisor.supervise does."""
+    """Call `work` in a detached process, and return its exit status. Raises StoppedError like run().
+
+    `work` receives the PID of Ansible's main process, a pipe that closes when it must stop, and a pipe for its output.
+    """
     main = processes.main_pid()
     if not processes.is_alive(main):
         raise StoppedError
@@ -65,15 +68,16 @@ def supervised(work: Callable[[int, int, int], int]) -> int:
 
 
 def _wait(pid: int, lines: int, main: int, received: list[int]) -> int:
-    """Display the child's output until it exits, and return its exit status.
+    """Display the output of the process `pid` until it exits, and return its exit status.
 
-    This does not wait for end of file, because a daemon that the command started may keep the pipe open.
+    This does not wait for end of file, because a daemon that the process started may keep the pipe open.
     """
     pending, ended, status = b"", 0, 0
     while True:
         if select.select([lines], [], [], 0 if ended else processes.POLL_SECONDS)[0]:
             complete, newline, pending = (pending + os.read(lines, 65536)).rpartition(b"\n")
-            # Display would block once the main process has stopped reading.
+            # Drop the output after a signal, or if Ansible's main process is gone: Display would block without a
+            # reader.
             if newline and not received and processes.is_alive(main):
                 Display().display((complete + newline).decode(errors="replace"))
         elif ended:

@@ -28,9 +28,10 @@ from .parent import Parent
 
 
 def is_needed(options: Options, hosts: Collection[Installed], operation: str) -> bool:
-    """Return whether a closing snapshot is needed.
+    """Return whether to take a snapshot at the end of deploy, apply or restore (`operation`).
 
-    An apply without steps takes one only if the newest snapshot is known to be outdated, as after an interruption.
+    One is needed if the newest snapshot lacks the current keys or state files. If there is no snapshot to compare with,
+    deploy and restore take one, but an apply that changed nothing does not.
     """
     try:
         newest = store.latest(options.directory)
@@ -42,9 +43,9 @@ def is_needed(options: Options, hosts: Collection[Installed], operation: str) ->
 
 
 def take(parent: Parent, options: Options, operation: str, rotate: bool) -> bool:
-    """Take the snapshot, and return whether it succeeded. Raises RefusedError if interrupted.
+    """Take the final snapshot, and return whether it succeeded. Raises RefusedError if interrupted.
 
-    A failure is only a warning, because the change is already done and verified.
+    A failure is only a warning, because the cluster has already been changed and verified.
     """
     call = runs.caller(
         parent, f"k8n.cluster.{operation}", options.inventory_dir, ("tags", "skip_tags"), False

@@ -21,12 +21,14 @@ from .._progress import command
 from .._progress.command import INHERITED
 from . import options
 
-# The options to repeat. --limit, --tags and --check apply to one run only, and SSH arguments can contain secrets.
+# The ansible-playbook options to copy into suggested commands. Not copied: --limit, --tags and --check, which apply to
+# one run only, and SSH arguments, which can contain secrets.
 _REPEATED = frozenset({
     "inventory", "vault_ids", "vault_password_files", "ask_vault_pass", "remote_user", "private_key_file", "ask_pass",
     "connection_password_file", "become_method", "become_user", "become_ask_pass", "become_password_file",
 })  # fmt: skip
-# init, controller and up take a directory instead of an inventory.
+# Matches a suggested ansible-playbook command. It excludes init, controller and up, which take a directory instead of
+# an inventory.
 _PLAYBOOK = re.compile(
     r"^ +ansible-playbook(?= (?:k8n\.cluster|kubernetes_sigs\.kubespray)\.(?!(?:init|controller|up)\b))",
     re.MULTILINE,
@@ -36,14 +38,14 @@ _ELSEWHERE = re.compile(r"^( +cd |In the cluster directory, )", re.MULTILINE)
 
 
 def added(text: str) -> str:
-    """Insert this run's options into each playbook command in `text`.
+    """Insert this run's inventory and credential options into each ansible-playbook command in `text`.
 
-    They are inserted first, so that the command's own -e takes precedence.
+    They go before the command's existing arguments, so that an -e among those takes precedence.
     """
     here, *elsewhere = _ELSEWHERE.split(text, maxsplit=1)
     if not _PLAYBOOK.search(here) or not (given := of_run()):
         return text
-    # Skip lines that already have the options, such as the recorded command of an operation.
+    # Skip lines that already have the options, such as the stored command line of an interrupted run.
     lines = (
         line
         if f" {given} " in f"{line} "
@@ -54,7 +56,7 @@ def added(text: str) -> str:
 
 
 def of_run(without: Collection[str] = ()) -> str:
-    """Return this run's options as shell text.
+    """Return this run's inventory and credential options as shell text.
 
     Return "" if one of them contains a secret or names a pipe, or if this is not an ansible-playbook run.
     """
@@ -65,7 +67,7 @@ def of_run(without: Collection[str] = ()) -> str:
     try:
         given = options.of_command(sys.argv)
     except (KeyError, ValueError):
-        # A program that embeds Ansible has other arguments.
+        # sys.argv is not an ansible-playbook command line, for example because another program embeds Ansible.
         return ""
     words = [
         word
@@ -81,6 +83,6 @@ def of_run(without: Collection[str] = ()) -> str:
 
 def _repeated(option: options.Option) -> bool:
     if option.name == "extra_vars":
-        # An inline value can be a secret, or a confirmation that was meant for this run only.
+        # Copy only -e @FILE. An inline value can be a secret, or a confirmation that was meant for this run only.
         return option.words[-1].startswith("@")
     return option.name in _REPEATED

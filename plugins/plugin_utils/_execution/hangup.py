@@ -5,9 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Keep an operation running after its terminal is closed, with its output redirected to a file.
+"""Keep up, apply, maintain or restore running after the terminal is closed, with the output sent to a file.
 
-Outside an operation, SIGHUP terminates the run as usual: otherwise Ansible would wait forever at a prompt.
+This starts only after their last prompt. At any other time SIGHUP terminates Ansible as usual, because it would
+otherwise wait forever for an answer.
 """
 
 from __future__ import annotations
@@ -24,7 +25,10 @@ from . import processes
 
 
 def _link() -> Path:
-    """Return the path of a symlink to the output file. The symlink exists only while the run survives hangups."""
+    """Return the path of a symlink to the file that receives the output once the terminal is closed.
+
+    The symlink exists only inside survived(), so it also tells other processes whether to survive SIGHUP.
+    """
     return processes.run_directory() / "k8n-output"
 
 
@@ -55,7 +59,7 @@ def is_lost(descriptor: int) -> bool:
 
 @contextmanager
 def replacement() -> Iterator[int]:
-    """Open the output file that replaces a lost stream. Raises OSError outside an operation."""
+    """Open the log file that takes the place of a closed stdout or stderr. Raises OSError outside survived()."""
     descriptor = os.open(_link().readlink(), os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600)
     try:
         yield descriptor
@@ -74,6 +78,7 @@ def survived(output: Path, streams: tuple[int, ...]) -> Iterator[None]:
         if not any(map(is_lost, streams)):
             _link().unlink(missing_ok=True)
         else:
-            # A closed pipe causes no SIGHUP, so send one to make the main process switch to the file.
+            # stdout or stderr is closed. A closed pipe, unlike a terminal, causes no SIGHUP, so send one to make
+            # Ansible's main process redirect its output to `output`.
             with suppress(OSError):
                 os.kill(processes.main_pid(), signal.SIGHUP)

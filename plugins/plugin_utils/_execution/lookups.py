@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Start child runs from the deprecated lookups, which are used in the `hosts` keyword of a play."""
+"""Run playbooks from the deprecated lookup plugins, which are evaluated in the `hosts` keyword of a play."""
 
 from __future__ import annotations
 
@@ -20,12 +20,13 @@ from ansible.utils.display import Display
 from .._ansible.refused import RefusedError
 
 _READ_ONLY = ("check", "syntax", "listhosts", "listtasks", "listtags")
-# Path -> (its mtime after the run, the error). Needed because Ansible evaluates a play's hosts several times.
+# Maps the file of each finished run to (the file's mtime after the run, the error or ""). It prevents a second run,
+# because Ansible evaluates a play's `hosts` several times.
 _finished: dict[Path, tuple[int, str]] = {}
 
 
 def run_once(path: Path, run: Callable[[], object]) -> None:
-    """Call `run`, unless it has already run for this version of the file. Raises AnsibleError."""
+    """Call `run`, unless it has already been called for `path` and that file is unchanged. Raises AnsibleError."""
     if any(map(context.CLIARGS.get, _READ_ONLY)):
         return
     version, error = _finished.get(path, (-1, ""))
@@ -33,7 +34,7 @@ def run_once(path: Path, run: Callable[[], object]) -> None:
         error = ""
         sys.stdout.flush()
         try:
-            # Keeps the progress callback from drawing its line into the child's output.
+            # Hold Display's lock, so that the progress callback does not draw its status line into the output of `run`.
             with Display()._lock:
                 run()
         except RefusedError as exc:

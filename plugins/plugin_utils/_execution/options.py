@@ -23,7 +23,8 @@ class Option(NamedTuple):
 
 def of_command(argv: list[str]) -> list[Option]:
     """The options of a command line that ansible-playbook has accepted."""
-    # Imported here, because importing ansible.cli exits if the standard streams are not those of a command-line run.
+    # Import inside the function, because importing ansible.cli exits the process if the standard streams are not those
+    # of a command-line run.
     from ansible.cli.playbook import PlaybookCLI
 
     cli = PlaybookCLI(argv)

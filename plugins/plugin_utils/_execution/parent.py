@@ -36,7 +36,10 @@ def is_imported(playbook: str) -> bool:
 
 
 class Parent:
-    """The parent of child runs. In a lookup, `task` is None, and no passwords or variables are passed on."""
+    """The current Ansible run, which starts other ansible-playbook processes (child runs) with its own options.
+
+    In a lookup plugin, `task` is None, and no passwords or variables are passed on.
+    """
 
     def __init__(self, loader: Any, task: Any = None) -> None:
         self._loader, self._task = loader, task
@@ -51,7 +54,8 @@ class Parent:
         dropped = {*without, "start_at_task"}
         if self._task:
             dropped.update(passwords.OPTIONS)
-            # If --tags selected this import, the child runs in full.
+            # If --tags names a tag on this playbook's import, the user asked for the whole playbook, so do not filter
+            # the child run by tags.
             if set(context.CLIARGS["tags"]) & {*self._task.tags, "tagged", "untagged"} - {"always"}:
                 dropped.add("tags")
             if is_imported(playbook):
@@ -84,11 +88,13 @@ class Parent:
 def _environment() -> dict[str, str]:
     found = {**os.environ, "PYTHONUNBUFFERED": "1", journal.PARENT: str(journal.own())}
     if streams.in_runner():
-        # ansible-runner would mistake the child's recap for the job's.
+        # Disable ansible-runner's callback in the child run. It would report the child's PLAY RECAP as the result of
+        # the whole job.
         del found["ANSIBLE_STDOUT_CALLBACK"]
         if original := found.get("ORIGINAL_STDOUT_CALLBACK"):
             found["ANSIBLE_STDOUT_CALLBACK"] = original
-    # Ansible also searches for plugins next to the playbook, but the child runs a different playbook.
+    # Ansible finds collections and plugins next to the playbook. The child run has a different playbook, so add those
+    # directories to its search paths.
     playbooks = [Path(each).absolute() for each in context.CLIARGS["args"] if Path(each).is_file()]
     for name, variable, configured in (
         ("collections", "ANSIBLE_COLLECTIONS_PATH", C.COLLECTIONS_PATHS),

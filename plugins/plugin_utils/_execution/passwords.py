@@ -19,7 +19,7 @@ from ansible import context
 from .supervisor import Command
 
 _PROMPTS = ("ask_pass", "become_ask_pass", "ask_vault_pass")
-# The options that handed_over() replaces.
+# The command-line options that a child run does not inherit, because handed_over() supplies the passwords.
 OPTIONS = (
     *_PROMPTS,
     "connection_password_file",
@@ -30,8 +30,9 @@ OPTIONS = (
 
 
 def typed() -> dict[str, Any]:
-    """Return the passwords from prompts and password files. Works only in a task."""
-    # Use the worker's play context: in the action's own copy, host variables have replaced the typed passwords.
+    """Return the SSH and become passwords from prompts or password files. Works only in a task's worker process."""
+    # Use the worker process's play context. In the action plugin's copy, host variables have overridden these
+    # passwords.
     worker: Any = multiprocessing.current_process()
     return {
         "connection": worker._play_context.password,
@@ -40,7 +41,10 @@ def typed() -> dict[str, Any]:
 
 
 def handed_over(loader: Any, directory: Path) -> Command:
-    """Return the arguments, environment and pipes that pass the passwords to a child. Works only in a task."""
+    """Return the arguments, environment and named pipes that pass this run's passwords to a child run.
+
+    Works only in a task's worker process.
+    """
     # Disable the prompts that ansible.cfg may enable.
     environment = {
         f"ANSIBLE_{name.upper()}": "false" for name in _PROMPTS if context.CLIARGS.get(name)
@@ -64,7 +68,10 @@ def handed_over(loader: Any, directory: Path) -> Command:
 
 
 def _script(pipe: Path) -> Path:
-    """Write a script that prints the password. Ansible strips spaces from a password file, but not from a script."""
+    """Write a script that prints the password in `pipe`, and return its path.
+
+    Ansible strips leading and trailing spaces from a password file, but not from a script's output.
+    """
     path = pipe.with_suffix(".sh")
     path.write_text('#!/bin/sh\nexec cat "${0%.sh}"\n', encoding="utf-8")
     path.chmod(0o700)

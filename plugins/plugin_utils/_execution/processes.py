@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Processes that outlive a task, and the Ansible run that they belong to."""
+"""Start and track background processes that outlive an Ansible task, and inspect Ansible's main process."""
 
 from __future__ import annotations
 
@@ -67,9 +67,10 @@ def is_foreground(pid: int) -> bool:
 
 
 def detach(work: Callable[[], int], keep: Collection[int]) -> int:
-    """Fork `work` into its own session, where signals to the run's process group miss it. Return its pid.
+    """Run `work` in a forked process with a new session, and return its PID.
 
-    Only the descriptors in `keep` are inherited, so that readers of Ansible's pipes do not wait for it.
+    Signals to Ansible's process group, such as Ctrl-C, do not reach it. It keeps only the file descriptors in `keep`,
+    so that a program that reads Ansible's output does not wait for it to exit.
     """
     if pid := os.fork():
         return pid
@@ -77,7 +78,7 @@ def detach(work: Callable[[], int], keep: Collection[int]) -> int:
     try:
         os.setsid()
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-            # Use a no-op handler, because commands started from here would inherit SIG_IGN.
+            # Ignore the signal with a no-op handler. SIG_IGN would be inherited by the commands that `work` starts.
             signal.signal(number, lambda *_arguments: None)
         null = os.open(os.devnull, os.O_RDWR)
         for descriptor in set(map(int, os.listdir("/dev/fd"))) - {null, *keep}:
@@ -89,9 +90,9 @@ def detach(work: Callable[[], int], keep: Collection[int]) -> int:
 
 
 def remove_run_directory_at_exit() -> None:
-    """Delete the run directory when the run exits. Call this before writing a secret there.
+    """Delete Ansible's local temporary directory when Ansible exits. Call this before writing a secret there.
 
-    Ansible leaves the directory behind if a signal terminates the run.
+    Ansible deletes it on a normal exit, but not if a signal terminates it.
     """
     directory, watched = run_directory(), (main_pid(), os.getpid())
 

@@ -5,9 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A pseudo-terminal between a child run and the user, for prompts such as Kubespray's upgrade_node_confirm.
+"""A pseudo-terminal that connects a child ansible-playbook process to the user's terminal.
 
-The child has its own session, so it cannot use the user's terminal as its controlling terminal.
+The child runs in its own session, so it has no controlling terminal for prompts such as Kubespray's
+upgrade_node_confirm.
 """
 
 from __future__ import annotations
@@ -23,13 +24,14 @@ from . import hangup, streams
 from .processes import POLL_SECONDS
 
 _LOCAL_MODES = 3
-# The terminal modes copied from the child. ISIG is excluded, so that Ctrl-C always reaches the parent run.
+# The terminal flags that are copied from the child's pseudo-terminal to the user's terminal. ISIG is not copied, so
+# that Ctrl-C always signals the parent Ansible run.
 _MIRRORED = termios.ECHO | termios.ICANON
 _CHUNK = 65536
 
 
 class Relay:
-    """Copies input, output, the window size and the input mode between the two terminals."""
+    """Relays input, output, window size and echo mode between the user's terminal and a child's pseudo-terminal."""
 
     def __init__(self, keyboard: int, screen: int, has_input: bool) -> None:
         self._keyboard, self._screen = keyboard, screen
@@ -40,7 +42,7 @@ class Relay:
             self._resize()
 
     def pump(self, foreground: bool) -> bool:
-        """Wait briefly and copy what is ready. Returns whether the child wrote anything."""
+        """Wait briefly for input or output, and relay it. Return whether the child process wrote anything."""
         listening = foreground and self._connected and not hangup.is_lost(self._keyboard)
         sources = [self._master, self._keyboard] if listening else [self._master]
         ready = select.select(sources, [], [], POLL_SECONDS)[0]
@@ -78,7 +80,10 @@ class Relay:
 
 
 class Pipe:
-    """Forwards a child run's output to a pipe of the parent, so that the child survives if the reader exits."""
+    """Forwards a child run's output to this run's stdout or stderr pipe.
+
+    If the program that reads that pipe exits, the child is not killed by a broken pipe.
+    """
 
     def __init__(self, target: int) -> None:
         self._target, self._closed = target, threading.Event()

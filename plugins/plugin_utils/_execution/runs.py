@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The child runs of apply and up. steps() and site() return a task result, or raise RefusedError."""
+"""Start the ansible-playbook processes of apply and up. steps() and site() return a task result.
+
+Both raise RefusedError on failure.
+"""
 
 from __future__ import annotations
 
@@ -93,7 +96,7 @@ def caller(
 
     That function raises StoppedError.
     """
-    # Drop --flush-cache: a run with --limit needs the facts that the previous run cached.
+    # Drop --flush-cache, because a step with --limit needs the facts of the other hosts, which an earlier step cached.
     program, *options = parent.argv(playbook, without=("flush_cache", *without))
     command = [*up.program(program), *options, *([] if context.CLIARGS.get("become") else ["-b"])]
     environment = {
@@ -132,7 +135,7 @@ def site(parent: Parent, directory: Path, check_mode: bool = False) -> dict[str,
         extra={**parent.variables, **parent.extra_vars},
     )
     if not journal.Operation.read(journal.own()).is_summarised:
-        # Reset the journal: an earlier import of up may have been for another cluster.
+        # Reset the totals for the final summary, because an earlier import of up may have deployed another cluster.
         journal.Operation().write(journal.own())
     site_playbook = str(directory / up.SITE)
     environment = {

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The standard streams of the main process, for use in a task.
+"""Give action plugins access to the stdin, stdout and stderr of Ansible's main process.
 
-Since ansible-core 2.19, workers have no standard streams, and Display does not flush a pipe. Strategies import an
-action plugin in the main process before they fork its worker, so the streams are duplicated on import.
+Since ansible-core 2.19, worker processes have no standard streams, and Display does not flush a pipe. Ansible imports
+an action plugin in the main process before it forks the worker, so this module duplicates the streams on import.
 """
 
 from __future__ import annotations
@@ -33,7 +33,8 @@ def _duplicate() -> tuple[int, ...]:
 
 
 STANDARD = _duplicate()
-# Determined now, because isatty() returns false once a terminal is closed.
+# The descriptors in STANDARD that are terminals. Computed on import, because isatty() returns false once a terminal is
+# closed.
 TERMINALS = frozenset(filter(os.isatty, STANDARD))
 if STANDARD:
     hangup.install()
@@ -48,12 +49,12 @@ def in_runner() -> bool:
 
 
 def is_direct() -> bool:
-    """Whether output goes to the streams. Otherwise it goes through Display, line by line."""
+    """Whether output is written straight to stdout and stderr, instead of line by line through Ansible's Display."""
     return bool(STANDARD) and not in_runner()
 
 
 def write(descriptor: int, data: bytes) -> None:
-    """Write all of `data`. During an operation, fall back to the output file if the stream is lost."""
+    """Write all of `data`. If stdout or stderr closes during up, apply, maintain or restore, use operation.log."""
     try:
         while data:
             data = data[os.write(descriptor, data) :]

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The process between a task and its child run. It stops the child if the task or its run exits, even by SIGKILL."""
+"""A process that starts a child ansible-playbook run for a task, and supervises it.
+
+It stops the child if the task or Ansible's main process exits, even by SIGKILL.
+"""
 
 from __future__ import annotations
 
@@ -27,15 +30,16 @@ from . import processes, streams
 from .relay import Pipe, Relay
 
 GROUP = "children"
-# (signal, seconds to wait). Since ansible-core 2.19, only a signal that the child catches reaches its workers.
+# The signals to try before SIGKILL, each with the seconds to wait. Since ansible-core 2.19, a signal reaches Ansible's
+# workers only if ansible-playbook can catch and forward it.
 _ESCALATION = ((signal.SIGINT, 3), (signal.SIGTERM, 3))
 _NOT_FOUND, _SIGNALLED = 127, 128
 
 
 class Command(NamedTuple):
-    """A command to supervise. `pipes` maps paths to content that the command reads once.
+    """A command to supervise. `pipes` maps paths to content, such as a password, that the command reads once.
 
-    They are created as named pipes, so their content is never on disk.
+    Each path is created as a named pipe, so the content is never on disk.
     """
 
     argv: Sequence[str]
@@ -44,9 +48,9 @@ class Command(NamedTuple):
 
 
 def supervise(command: Command, main: int, lifeline: int, output: int) -> int:
-    """Run the command while the process `main` is alive and the pipe `lifeline` is open. Return its exit status.
+    """Run the command, and return its exit status. Stop it if the process `main` exits or the pipe `lifeline` closes.
 
-    `output` is the pipe for output that goes through Display.
+    `output` is a pipe to the task, which prints the command's output if it cannot go straight to stdout.
     """
     (stdin, stdout, stderr), relay, pipes = _connect(output)
     try:
@@ -83,7 +87,10 @@ def supervise(command: Command, main: int, lifeline: int, output: int) -> int:
 
 
 def _connect(output: int) -> tuple[list[int], Relay | None, list[Pipe]]:
-    """Return the child's standard streams, with the relay and pipes that shield it from a closed terminal or pipe."""
+    """Return stdin, stdout and stderr for the child process, and the Relay and Pipe objects behind them.
+
+    Those keep the child running if the user's terminal or pipe is closed.
+    """
     keyboard = streams.STANDARD[0] if streams.STANDARD else subprocess.DEVNULL
     targets = streams.STANDARD[1:] if streams.is_direct() else (output, output)
     terminals = [each for each in (*targets, keyboard) if each in streams.TERMINALS]
@@ -111,7 +118,8 @@ def _take_terminal() -> None:
 
 def _serve(path: Path, content: bytes) -> None:
     with contextlib.suppress(OSError), open(os.open(path, os.O_WRONLY), "wb") as pipe:
-        # Ansible reopens a file to quote it in an error. Unlink the pipe, so that this fails instead of blocking.
+        # Unlink the named pipe once it is open. Ansible reopens a file to quote it in an error message, and a second
+        # open would block forever.
         path.unlink()
         pipe.write(content)
 

@@ -5,10 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Pass the variables of an import to a child run.
+"""Pass the `vars` of the user's import_playbook on to a child ansible-playbook run.
 
-The child imports its playbook with the same unevaluated vars. They keep their precedence, and each host evaluates its
-own templates. Extra variables would override the step's own variables and Kubespray's facts.
+The child runs a generated playbook that imports its real playbook with the same unevaluated vars. So they keep their
+precedence, and each host evaluates their templates for itself. Passing them with -e would instead override play
+variables and the facts that Kubespray sets.
 """
 
 from __future__ import annotations
@@ -64,7 +65,10 @@ def _referenced(given: Mapping[str, Any], manager: Any) -> dict[str, dict[str, A
 
 
 def _evaluated(manager: Any, host: str, name: str, value: object) -> object:
-    """Evaluate a value if it is a template. Those from include_vars may refer to variables that the child lacks."""
+    """Return a host's variable, rendered if it is a template.
+
+    A template from include_vars may refer to variables that the child run does not have.
+    """
     return manager._hostvars[host][name] if _words(value) else value
 
 

@@ -75,7 +75,7 @@ def is_inherited() -> bool:
 
 
 def claim(name: str, host: lease.Host, broken: Collection[str]) -> None:
-    """Take the lease on one host. confirm() reports the outcome."""
+    """Try to write this run's lease file, its share of the cluster lock, on one host. confirm() reports the result."""
     state = _load()
     if state.locked or state.refusal or name in state.hosts:
         return
@@ -104,9 +104,9 @@ def claim(name: str, host: lease.Host, broken: Collection[str]) -> None:
 
 
 def confirm(required: bool) -> list[str]:
-    """Return the hosts on which this run holds a lease. On failure, release them and raise RefusedError.
+    """Return the hosts on which this run holds the cluster lock. On failure, release it and raise RefusedError.
 
-    One host is enough, because a restore must work when most hosts are lost.
+    A lease on one host is enough, because a restore must work when most hosts are lost.
     """
     state = _load()
     if state.hosts and not state.refusal:

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The background process that renews a lease.
+"""The background process that renews this run's lease (its cluster lock file) on a host.
 
-It also releases the lease, because Ansible runs no task after a failure or a kill.
+It also removes the lease at the end, because Ansible runs no cleanup task after a failure or a kill.
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ def start(host: Host, lease: Lease, marker: Path) -> None:
     with processes.Group(_GROUP) as keepers, processes.Group(supervisor.GROUP) as children:
 
         def keep() -> int:
-            # The connection plugin must not send messages to a run that may be gone.
+            # Detach Display from Ansible's main process, which may exit before the connection plugin's last message.
             Display().set_queue(None)
             renewals, due = 0, time.monotonic() + RENEW_SECONDS
             while marker.exists() and processes.is_alive(main):
                 time.sleep(2 * processes.POLL_SECONDS)
                 if time.monotonic() >= due:
                     renewals += 1
-                    # A host that reboots gets its lease back with a later renewal.
+                    # Ignore a failed renewal: the host may be rebooting, and the next renewal recreates the lease.
                     with contextlib.suppress(HostError):
                         host.write(lease._replace(renewals=renewals))
                     due = time.monotonic() + RENEW_SECONDS
@@ -50,6 +50,6 @@ def start(host: Host, lease: Lease, marker: Path) -> None:
 
 
 def wait() -> None:
-    """Block until all keepers of this run have exited."""
+    """Block until all processes that renew this run's leases have exited."""
     with processes.Group(_GROUP) as keepers:
         keepers.wait()

@@ -102,9 +102,10 @@ def _parse(output: str) -> list[Lease]:
 def acquire(
     host: Host, own: Lease, broken: Collection[str], waiting: Callable[[Lease], None]
 ) -> None:
-    """Acquire the lock on a host, ignoring the lease IDs in `broken`. Raises HeldError and HostError.
+    """Acquire the cluster lock on a host. Raises HeldError and HostError.
 
-    Only a renewal proves that a holder is alive, so this waits until the other lease is renewed, released or expired.
+    `broken` has the IDs of leases that the user has chosen to override. If another run has a lease, this waits to see
+    whether that run is alive: a renewal raises HeldError, and a release or expiry frees the lock.
     """
     first_seen: dict[str, tuple[int, float]] = {}
     deadline = time.monotonic() + 2 * EXPIRY_SECONDS
@@ -116,7 +117,8 @@ def acquire(
             first_seen[lease.id] = (lease.renewals, time.monotonic())
             waiting(lease)
         renewals, since = first_seen[lease.id]
-        # Also use our own clock, because the lease's age is wrong if the host's clock was set back.
+        # Also expire a lease that we have watched for EXPIRY_SECONDS without a renewal. The age that the host reports
+        # is wrong if its clock was set back.
         return lease.renewals != renewals or time.monotonic() - since <= EXPIRY_SECONDS
 
     while True:
@@ -132,5 +134,6 @@ def acquire(
         for each in others:
             if each.renewals != first_seen[each.id][0] or time.monotonic() > deadline:
                 raise HeldError(each)
-        # Random, so that two runs that have both withdrawn do not collide again.
+        # Two runs that see each other's lease both withdraw. Sleep for a random time, so that they do not collide
+        # again.
         time.sleep(random.SystemRandom().uniform(0.5, 2))

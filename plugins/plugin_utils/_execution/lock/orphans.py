@@ -14,10 +14,10 @@ import time
 from collections.abc import Callable
 from typing import NamedTuple
 
-# Kubespray allows kubeadm 600 s.
+# Wait slightly longer than the 600 s after which Kubespray times out a kubeadm command.
 WAIT_SECONDS, _POLL_SECONDS = 660, 3
-# Process arguments can be secret, so they are matched on the host. With pipelining, a module runs as Python without
-# arguments.
+# Lists all processes, with a flag for those that are Ansible tasks. The arguments are matched on the host and not
+# printed, because they can contain secrets. The "python && sleep 0" pattern matches a pipelined module.
 _LIST = (
     'echo; ps -ww -e -o pid= -o ppid= -o etimes= -o comm= -o args= | awk \'{print "k8n", $1, $2, $3, '
     "/BECOME-SUCCES[S]|Ansiball[Z]|async_wrappe[r]|python[0-9.]* && slee[p] 0/, $4}'"
