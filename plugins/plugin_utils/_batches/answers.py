@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The output of a batch: a report for preflight, or for other playbooks the raw host results to evaluate later."""
+"""Read and write the result file of a batch, which is a run of one playbook on a subset of the hosts.
+
+preflight writes a report. verify and audit write raw host results, which the merge playbook evaluates.
+"""
 
 from __future__ import annotations
 
@@ -27,13 +30,15 @@ from .._report.model import PASSED, UNKNOWN
 from .._text.outside import OutsideError, read_bytes
 
 REPORT, FILE = "preflight.json", "answers.json"
-# The results of a hundred hosts take a few MiB.
+# The size limit for a result file. It is generous: the results of a hundred hosts take a few MiB.
 _MOST_BYTES = 2**30
 _LONGEST = timedelta(days=1)
 _TIME = "%Y-%m-%dT%H:%M:%SZ"
-# Keys that Ansible, not the host, adds to a registered result. Since 2.19, some are not JSON-serializable.
+# Keys that Ansible, not the host, adds to a registered result. They are not stored, and since ansible-core 2.19 some of
+# them are not JSON-serializable.
 _ANSIBLE_KEYS = {"invocation", "ansible_facts", "warnings", "deprecations", "exception"}
-# Checks that need the data of all hosts, even if they are reported per host.
+# The IDs of the checks that need data from all hosts. A batch sees only some hosts, so its findings for these checks
+# are discarded.
 _OF_ALL = {check.id for check in REGISTRY.values() if check.place != HOST} | {
     check.id for check in kept.HOST_CHECKS
 }
@@ -57,7 +62,7 @@ class Batch(NamedTuple):
 
 
 def written(time: datetime) -> str:
-    """Format a UTC time as in all our files."""
+    """Format a UTC time in ISO 8601, such as 2026-01-31T12:00:00Z."""
     return time.strftime(_TIME)
 
 
@@ -74,7 +79,7 @@ def _time(given: str) -> datetime:
 def _parse(data: Mapping[str, Any]) -> Batch:
     hosts = {}
     for host, said in data["hosts"].items():
-        # Files from release 0.1.0 have no workload result.
+        # Default the workload result to {}, because files from release 0.1.0 have none.
         results = {name: dict(each) for name, each in {"workload": {}, **said["results"]}.items()}
         hosts[host] = HostEntry(str(said["address"]), results, str(said.get("gathered", "")))
     started = _time(data["started"])
@@ -103,9 +108,9 @@ def _own(result: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def read(directory: Path, names: Collection[str], now: datetime) -> Batch | None:
-    """Read the results with these names. Raises StateError.
+    """Read a batch's answers.json, keeping each host's results in `names`. Raises StateError.
 
-    Return None if they are missing or damaged; the batch must then run again.
+    Return None if the file is missing, damaged or lacks one of those results; the batch must then run again.
     """
     batch = STATE.read(directory, adopt=True)
     if batch is None or any({*names} - {*said.results} for said in batch.hosts.values()):
@@ -133,7 +138,11 @@ def arrived(content: bytes, now: datetime) -> bytes:
 
 
 def _as_now(result: dict[str, Any], ago: int) -> dict[str, Any]:
-    """Advance the result's clock reading by `ago` seconds, because verify compares the clocks of all hosts."""
+    """Add `ago`, the age of the result in seconds, to the host's clock reading in it.
+
+    verify compares the clocks of all hosts, so batches that ran at different times would otherwise look like clock
+    skew.
+    """
     clock = result.get("clock")
     if isinstance(clock, int) and not isinstance(clock, bool):
         result["clock"] = clock + ago
@@ -162,7 +171,8 @@ def _probe(host: Mapping[str, Any]) -> dict[str, Any]:
         if name in _OF_ALL:
             continue
         for each in said.get("problems", ()):
-            # A finding that prepare would fix becomes blocking here, as in any preflight that runs after prepare.
+            # Treat every finding other than a warning as blocking, even one that the prepare playbook could fix. A
+            # preflight run after prepare does the same.
             severity = WARN if each["severity"] == WARN else BLOCK
             judged.problems.append(problem_of(name, severity, each["message"], fix_of(each)))
         if said["status"] == PASSED:

@@ -43,11 +43,11 @@ trap 'exit 130' INT
 
 
 class Parts(NamedTuple):
-    """The combined results of all batches, in the format that the tasks returned.
+    """The combined results of all batches, in the same format as the results of a single run on all hosts.
 
     `results` is keyed by result name (see MERGED), then by host. `left_out` lists the hosts without results. `started`
-    is when the first batch began. `asked_since` is now minus the longest batch duration, as if all batches had just
-    ended. `missing` and `old` are messages about hosts without usable results and about outdated batches.
+    is when the first batch began. `asked_since` is the start time that the slowest batch would have had if it had ended
+    just now. `missing` and `old` are messages about hosts without usable results and about outdated batches.
     """
 
     playbook: str
@@ -100,7 +100,10 @@ def assigned(environment: Mapping[str, str]) -> list[str]:
 def _commands(
     batches: int, playbook: str, inventories: Sequence[str], folder: Path
 ) -> list[list[str]]:
-    """Return the command for each batch. A mergeable playbook defers its checks across hosts to the merge."""
+    """Return the ansible-playbook command for each batch.
+
+    A playbook in MERGED is told to write a result file, and to leave checks that compare hosts to the merge playbook.
+    """
     found = []
     for number in range(1, batches + 1):
         part = folder / str(number)
@@ -137,8 +140,8 @@ def write(
     runs = _commands(len(batches), playbook, inventories, folder)
     lines = [f"cd {shlex.quote(str(Path.cwd()))} || exit"]
     lines += [f"export {name}={shlex.quote(value)}" for name, value in environment.items()]
-    # Findings in a mergeable batch do not stop the others. A playbook that may disrupt hosts stops at the first
-    # failure.
+    # For a playbook in MERGED, the script continues after a failed batch, so that all findings are collected. Any other
+    # playbook may disrupt hosts, so the script stops at the first failure.
     end = "" if playbook in MERGED else " || exit"
     lines += [f"{_with_options(run)}{end}" for run in [*first, *runs]]
     if playbook in MERGED:
@@ -149,7 +152,7 @@ def write(
         merge = _ansible(inventories, MERGE, "-e", json.dumps({"k8n_batches_dir": str(folder)}))
         lines.append(_with_options(merge))
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-    # Change no other file if the existing plan is unreadable.
+    # Read the existing plan first, so that an unreadable one raises StateError before any file is changed.
     STATE.read(folder)
     for number, hosts in enumerate(batches, 1):
         part = folder / str(number)
@@ -270,7 +273,8 @@ def _usable(
     """Return the batch's usable host results, and messages that explain why the others are not."""
     usable, others, stale, why = {}, [], [], []
     for name, each in found.items():
-        # Compare addresses, because names such as node1 occur in many inventories.
+        # A different address means that the result is from another cluster: host names such as node1 occur in many
+        # inventories.
         if each.address and hosts[name] and each.address != hosts[name]:
             others.append(name)
         elif gathered and gathered(name) < each.gathered:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a runner inherits from this run."""
+"""Collect the options, variables and secrets that a batch on a remote runner inherits from this Ansible run."""
 
 from __future__ import annotations
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The payload for a runner: an ansible-runner private data directory with everything that Ansible needs.
+"""The payload for a remote runner: an ansible-runner private data directory with all that Ansible needs.
 
 It includes the cluster directory, so that relative paths stay valid, and the collections, so that all batches apply the
 same checks. Each secret is a separate file, referenced by an environment variable, so that it never appears on a
@@ -27,7 +27,8 @@ from typing import Any, NamedTuple
 from ..._files import private_file
 
 CONFIG = "ansible.cfg"
-# The ansible-runner ident, whose artifacts directory is sent back. The reports path is relative to project/.
+# IDENT names the job for ansible-runner, which sends artifacts/IDENT back. Reports are written there; the path in
+# _REPORTS is relative to the payload's project/ directory.
 IDENT = "batch"
 _REPORTS = f"../artifacts/{IDENT}"
 # Not sent: the cluster's credentials, which no batch needs, and directories that are large or machine-specific.
@@ -83,7 +84,7 @@ def write(
     stays = shutil.ignore_patterns(*_EXCLUDED, batches.name)
 
     def ignored(folder: str, names: list[str]) -> set[str]:
-        # Copy everything in group_vars and host_vars, where a group or host may have an excluded name.
+        # Do not apply the exclusions inside group_vars and host_vars, where a group or host may be named "logs", say.
         variables = _VARIABLES.intersection(Path(folder).relative_to(here).parts)
         return set() if variables else stays(folder, names)
 
@@ -91,7 +92,8 @@ def write(
     for name in files:
         (project / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(here / name, project / name)
-    # init writes an absolute path to known_hosts, which would be wrong on the runner.
+    # Make the paths in ansible.cfg relative. init writes an absolute path to known_hosts, which would be wrong on the
+    # runner.
     config = (here / CONFIG).read_text(encoding="utf-8")
     private_file.write(project / CONFIG, config.replace(f"{here}/", ""))
     complete(root, collections, given)
@@ -120,7 +122,7 @@ def _write_environment(env: Path, given: Given) -> None:
         )
     if given.ssh_key:
         secrets["ssh_key"] = given.ssh_key
-        # Answer the passphrase prompt; otherwise an encrypted key would hang the run forever.
+        # Answer a passphrase prompt with an empty line, so that an encrypted key fails instead of hanging forever.
         secrets["passwords"] = json.dumps({"Enter passphrase for .*": ""})
     secrets["envvars"] = json.dumps(settings)
     # default=str below turns vaulted values into plain strings.

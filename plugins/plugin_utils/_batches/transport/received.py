@@ -23,7 +23,7 @@ from typing import IO, NamedTuple
 
 from ..._text.outside import printable, show
 
-# The results of a hundred hosts take a few MiB.
+# The size limit for a line, archive or file from a runner. The results of a hundred hosts take a few MiB.
 _MOST_BYTES = 2**28
 # RuntimeError covers archives that zipfile cannot read, and JSON that is nested too deeply.
 _UNREADABLE = (
@@ -32,7 +32,7 @@ _UNREADABLE = (
 
 
 class Received(NamedTuple):
-    """The files from the archive by name, and the last explanation of the run's status."""
+    """The files that a runner sent back, by name, and in `why` the reason if its job ended abnormally."""
 
     files: dict[str, bytes]
     why: str
@@ -78,7 +78,8 @@ def _unpacked(stream: IO[bytes], size: int, names: Iterable[str]) -> dict[str, b
     with zipfile.ZipFile(io.BytesIO(packed)) as archive:
         found = {}
         for name in set(names).intersection(archive.namelist()):
-            # Other compression methods raise their own exception types, and ansible-runner does not use them.
+            # Accept only the compression methods that ansible-runner uses. Others could raise exceptions that
+            # _UNREADABLE does not cover.
             if archive.getinfo(name).compress_type not in (
                 zipfile.ZIP_STORED,
                 zipfile.ZIP_DEFLATED,

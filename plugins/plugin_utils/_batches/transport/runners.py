@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Run batches on other machines through ansible-runner. The batch of a lost runner is queued again."""
+"""Run batches on other machines (runners) through ansible-runner. If a runner fails, its batch is requeued."""
 
 from __future__ import annotations
 
@@ -53,7 +53,8 @@ _SSH = [
 _RUNNER = ("ansible-runner", "worker")
 # The artifact files with the exit status, which every finished run has, and with Ansible's output.
 STATUS, OUTPUT = "rc", "stdout"
-# Statuses caused by the runner and not by the batch. ansible-runner reports one even while its machine shuts down.
+# Maps each exit status that means the runner failed, rather than the playbook, to its explanation. ansible-runner still
+# reports a status while its machine shuts down.
 _LOST = {
     b"127": f"{PROGRAM} was not found",
     b"254": f"ansible-runner was asked to stop {PROGRAM}",
@@ -72,7 +73,10 @@ class Job(NamedTuple):
 
 
 def command(runner: str) -> list[str]:
-    """Return the command that starts a runner's worker. A single word is an SSH destination. Raises ValueError."""
+    """Return the command that starts `ansible-runner worker` on a runner. Raises ValueError.
+
+    `runner` is an SSH destination if it is a single word, and otherwise the complete command.
+    """
     words = shlex.split(runner)
     if not words:
         raise ValueError("it is empty")
@@ -105,7 +109,10 @@ def mistakes(machines: Sequence[str]) -> list[str]:
 
 
 def shares_facts(plugin: str, connection: str, here: Path) -> bool:
-    """Return True if runners could share this fact cache: it is neither in memory nor in the directory `here`."""
+    """Return whether runners could share this fact cache with the control node.
+
+    They cannot if it is in memory, or in the cluster directory `here`, of which each runner gets its own copy.
+    """
     name = plugin.rpartition(".")[2]
     if name in FILE_CACHES:
         path = Path(connection)
@@ -150,7 +157,10 @@ def _relative(word: str, here: Path) -> str:
 
 
 def without_report(folder: Path, batches: Sequence[Job]) -> list[Job]:
-    """Return the batches without a report newer than the plan. If all have one, return all for a new round."""
+    """Return the batches that have not written a report since they were planned.
+
+    If all have, the previous run was complete, so return all of them to run again.
+    """
     planned = (folder / PLAN).stat().st_mtime
     missing = [
         job
@@ -173,10 +183,10 @@ def share(
     tell: Callable[[str], None],
     repeat: bool = True,
 ) -> list[Job]:
-    """Run each batch on the next free runner. Return the batches that are left if all runners are lost.
+    """Run each batch on the next free runner. Return the batches that did not run because all runners failed.
 
-    `run` returns why the runner was lost, or "". `doing` returns a batch's current task. If `repeat` is false, a lost
-    batch is not queued again, and the caller must handle it.
+    `run` runs one batch, and returns why its runner failed or disconnected, or "". `doing` returns a batch's current
+    task. If `repeat` is false, the batch of a failed runner is not requeued, and the caller must handle it.
     """
     free, left = deque(runners), deque(batches)
     running: dict[Future[str], tuple[str, Job]] = {}
@@ -197,7 +207,8 @@ def share(
                     tell(
                         f"LOST: {runner}: {why.rstrip('.')}. Its batch {job.number} is queued again."
                     )
-                    # Queue it last, so that the other batches run first in case this one kills its runners.
+                    # Requeue the batch at the end. If it is what crashed the runner, the other batches then finish
+                    # before it can crash the remaining ones.
                     left.append(job)
                 else:
                     free.append(runner)
@@ -221,7 +232,7 @@ class Sender:
         return self._tasks.get(job.number, "")
 
     def run(self, runner: str, job: Job) -> str:
-        """Run a batch on a runner. Return why the runner was lost, or ""."""
+        """Run a batch on a runner. Return why the runner failed or disconnected, or "" if it did not."""
         path = report(self._folder, job)
         path.unlink(missing_ok=True)
         at = partial(self._tasks.__setitem__, job.number)
@@ -267,7 +278,11 @@ def send(
     names: Sequence[str] = (),
     watchdog: Watchdog | None = None,
 ) -> Received:
-    """Run a batch with the payload in root. Returns STATUS, OUTPUT, the named files, and why the runner is lost."""
+    """Send a batch and the payload in `root` to a runner, and wait for the result.
+
+    The result has the files STATUS, OUTPUT and those requested by name, and the reason if the runner failed or
+    disconnected.
+    """
     with tempfile.TemporaryFile() as errors:
         try:
             with subprocess.Popen(
@@ -291,7 +306,7 @@ def send(
                         process.kill()
             if status := files.get(STATUS):
                 return Received(files, _LOST.get(status.strip(), ""))
-        # The connection can break at any time.
+        # A broken connection is reported as a failure of the runner, not raised.
         except OSError as exc:
             why = str(exc)
         errors.seek(0)
@@ -310,9 +325,11 @@ def _transmit(stream: BinaryIO, root: Path, job: Job) -> None:
         ident=payload.IDENT,
         playbook=job.playbook,
         cmdline=shlex.join(job.options),
-        # With jsonfile, ansible-runner overrides the configured cache with one in the run's own directory.
+        # "jsonfile" makes ansible-runner replace the configured fact cache with a private one. Pass "" if the batches
+        # must share their facts.
         fact_cache_type="" if needs_facts(job.playbook) else "jsonfile",
-        # Otherwise it would write the command line into the payload directory, which all batches share.
+        # Keep ansible-runner from writing this batch's command line into the payload directory, which all batches
+        # share.
         suppress_env_files=True,
     )
     stream.close()

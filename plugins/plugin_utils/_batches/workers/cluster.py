@@ -5,14 +5,15 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What worker batches share in the cluster, and which settings rule them out.
+"""Access the hosts that parallel batches of workers share, and detect settings that rule out remote runners.
 
-With --limit, Kubespray's scale.yml and upgrade_cluster.yml touch two other hosts:
+Even with --limit, Kubespray's scale.yml and upgrade_cluster.yml run tasks on two other hosts. The first etcd member
+signs client certificates, in a temporary directory and only for the hosts of the limit. The first control plane host
+creates a join token per node, runs kubectl for each node, and reapplies unchanged manifests.
 
-- The first etcd member signs client certificates, in a temporary directory and only for the hosts of the limit.
-- The first control plane host creates a join token per node, runs kubectl for each node, and reapplies unchanged
-  manifests. Two writes there conflict. Each upload of the certificates can change their key, so the control node
-  uploads them between waves. The kube-proxy ConfigMap changes after an upgrade, so that step corrects it first.
+Two of those tasks would conflict between parallel batches. Each `kubeadm init phase upload-certs` can change the
+certificate key, so the control node runs it, while no batch is running. And the kube-proxy ConfigMap needs a correction
+after an upgrade, so the upgrade step makes it before the batches start.
 """
 
 from __future__ import annotations
@@ -50,7 +51,7 @@ _LOCAL_PLUGINS = {
 
 
 def check(values: Values, upgrade: bool) -> None:
-    """Raises UnsupportedError if a worker's settings need the control node."""
+    """Raise UnsupportedError if a worker has a setting that only works if Kubespray runs on the control node."""
     for name, reason in {**_LOCAL_FLAGS, **(_LOCAL_IN_UPGRADES if upgrade else {})}.items():
         if values.flag(name):
             raise UnsupportedError(f"{name} {reason}")
@@ -61,7 +62,10 @@ def check(values: Values, upgrade: bool) -> None:
 
 
 def needs_certificate_key(values: Values) -> bool:
-    """The condition under which Kubespray includes kubeadm_etcd_node.yml."""
+    """Return whether a worker needs kubeadm's certificate key to download the etcd client certificates.
+
+    This mirrors the condition under which Kubespray includes kubeadm_etcd_node.yml.
+    """
     if values.text("etcd_deployment_type") != "kubeadm":
         return False
     plugin = values.text("kube_network_plugin")
@@ -73,7 +77,10 @@ def needs_certificate_key(values: Values) -> bool:
 
 
 class Cluster:
-    """The control node's access to the workers of a step and to the shared hosts. Raises UnsupportedError."""
+    """Runs commands from the control node on workers, the first control plane host and the first etcd member.
+
+    The constructor raises UnsupportedError if their settings rule out remote runners.
+    """
 
     def __init__(
         self,
@@ -104,7 +111,10 @@ class Cluster:
         return waves.states(self._get("nodes", "-o", f"jsonpath={waves.JSONPATH}"), self._names)
 
     def loads(self) -> Loads:
-        """Return the pods that stop with each host, or {} if a response is malformed. Raises HostError."""
+        """Return, by host, the workloads that a drain would disrupt, or {} for a malformed API response.
+
+        Raises HostError.
+        """
         lists = ask_all({name: partial(self._list, *each) for name, each in drain.LISTS.items()})
         if lists["errors"]:
             return {}
@@ -116,7 +126,7 @@ class Cluster:
         more = ""
         for _page in range(_MAX_PAGES):
             output = self._get("--raw", f"{path}?limit={_PAGE}{more}")
-            # A login banner may come first, and SSH's closing message last.
+            # Parse only the JSON object: the output may start with a login banner and end with SSH's closing message.
             page = json.JSONDecoder().raw_decode(output, output.index("\n{") + 1)[0]
             items += map(keep, page["items"])
             if not (token := page["metadata"].get("continue")):
@@ -129,7 +139,10 @@ class Cluster:
         return self._run("kubectl", login, "--request-timeout=60s", "get", *arguments)
 
     def join_variables(self) -> dict[str, object]:
-        """Extra variables for a wave. No batch may be running. Raises HostError."""
+        """Upload the certificates if the workers need them, and return their key as an extra variable.
+
+        Call this only while no batch is running, because an upload can change the key. Raises HostError.
+        """
         found: dict[str, object] = {}
         if self._needs_key:
             output = self._run(

@@ -5,10 +5,12 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Fencing: a host runs a batch's commands only while it has a fresh token from the control node.
+"""Fencing: stop the Ansible run on a remote runner from executing any more commands on its hosts.
 
-Each command holds a shared lock on the token. To fence a batch, the control node renames the token and takes the
-exclusive lock: then nothing of that batch runs or can start. That needs no contact with the runner.
+A host runs a batch's commands only while it has a token file that the control node keeps renewing. Each command holds a
+shared lock on that file. To fence a batch, the control node renames the file and takes the exclusive lock: then no
+command of that batch is running or can start. That needs no contact with the runner.
+
 The scripts have no line breaks or exclamation marks, because the login shell may be csh.
 """
 
@@ -23,15 +25,18 @@ from concurrent.futures import ThreadPoolExecutor
 from ..._execution.lock.lease import HostError
 
 RENEW_SECONDS = 20
-# If the control node dies, its tokens expire before another run can take over the cluster lock.
+# A token is invalid this long after its last renewal. So if the control node dies, its batches stop before another run
+# can take over the cluster lock.
 EXPIRY_SECONDS = 90
 HANG_UP_SECONDS, WAIT_SECONDS = 60, 900
 _PARALLEL = 32
 _DIRECTORY = '"$HOME"/.ansible/k8n-fence'
 
-# Status 255 makes the host unreachable, which failed_when and ignore_errors cannot hide. The trap keeps the lock until
-# the command ends, and daemons do not inherit it. Async tasks, such as drains, outlive the lock, so their temporary
-# directory is recorded in the token file.
+# The wrapper around each command on a host: it runs the command only if the token file is fresh, with a shared lock on
+# that file. Otherwise it exits with 255, which Ansible treats as "unreachable", so that failed_when and ignore_errors
+# cannot hide it. The HUP trap keeps the lock until the command ends, and `9<&-` keeps daemons from inheriting it. Async
+# tasks, such as drains, continue after the lock is released, so their temporary directory is appended to the token
+# file, where revocation can find them.
 _GUARD = (
     f"token={_DIRECTORY}/$1; trap : HUP; "
     'if [ -f "$token" ] && command exec 9<"$token" && flock -s 9 && renewed=$(stat -c %Y "$token") && '
@@ -55,7 +60,8 @@ done
 exec ssh "$@"
 """
 _REVOKE = 'mv -f "$token" "$token.revoked" 2>/dev/null; [ -e "$token" ] && exit 1; '
-# A command can wait for input from a runner that has lost power. Closing its SSH connection ends that wait.
+# A script that closes the SSH connections of a batch's remaining commands. Such a command could otherwise wait forever
+# for input from a runner that has lost power.
 _HANG_UP = (
     'for command in $(grep -lswF "${token##*/}" /proc/[0-9]*/cmdline); do '
     'grep -qs "batch is[ ]fenced" "$command" || continue; '
@@ -75,7 +81,10 @@ def _wait() -> str:
 
 
 class Fence:
-    """The fencing token for one attempt at a batch. `execute` runs a script on a host, and raises HostError."""
+    """A token file on each host, without which one run of a batch cannot execute commands there.
+
+    `execute` runs a script on a host, and raises HostError.
+    """
 
     def __init__(
         self, run: str, number: int, hosts: Sequence[str], execute: Callable[[str, str], str]
@@ -86,9 +95,9 @@ class Fence:
         self._renewals = threading.Semaphore(_PARALLEL)
 
     def ssh(self) -> str:
-        """Return the ssh wrapper script for the runner.
+        """Return the script that the runner uses in place of ssh, so that every command checks the token first.
 
-        File transfers bypass it, but they only write to Ansible's temporary directory.
+        File transfers bypass the check, but they only write to Ansible's temporary directory.
         """
         guard = shlex.join(["/bin/sh", "-c", _GUARD, "sh", self.token])
         return _SSH.replace("GUARD", shlex.quote(guard))
@@ -103,13 +112,16 @@ class Fence:
 
         def grant(host: str) -> None:
             self._execute(host, script)
-            # One thread per host, so that a rebooting host does not delay the others.
+            # Renew the token in one thread per host, so that a rebooting host does not delay the other hosts' renewals.
             threading.Thread(target=self._renew, args=(host,), daemon=True).start()
 
         return self._on_all(grant)
 
     def revoke(self) -> dict[str, str]:
-        """Revoke the token and wait until the batch's commands have ended. Return errors for unconfirmed hosts."""
+        """Revoke the token and wait until the batch's commands have ended.
+
+        Return an error for each host on which that could not be confirmed.
+        """
         self._revoked.set()
         revoke = f"token={_DIRECTORY}/{self.token}; {_REVOKE}"
         self._on_all(lambda host: self._execute(host, f"{revoke}true"))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The variables that configure apply's use of runners."""
+"""The variables that make the apply playbook run Kubespray for workers on remote machines (runners)."""
 
 from __future__ import annotations
 

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The payload of a worker batch. Unlike that of a read-only batch, it has no copy of the cluster directory."""
+"""Build the files that a remote runner needs to run Kubespray on a batch of workers.
+
+Unlike the payload for preflight, verify or audit, they include no copy of the cluster directory.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +43,7 @@ _SETTINGS = {
     "ANSIBLE_CACHE_PLUGIN_TIMEOUT": "0",
     "ANSIBLE_INVENTORY_UNPARSED_FAILED": "true",
     "ANSIBLE_NOCOLOR": "true",
-    # Fencing may close a connection, so batches must not share one.
+    # Give each batch its own SSH control sockets, because stopping (fencing) one batch may close its connections.
     "ANSIBLE_SSH_CONTROL_PATH_DIR": "../cp",
 }
 _ADDRESSES = re.compile(r"main_|ansible_(default|all)_ipv")
@@ -75,7 +78,7 @@ class Package:
     ) -> None:
         """Write a batch's payload into `root`. Raises OSError.
 
-        `reached` lists the hosts that the batch connects to. `ssh` is the fence's wrapper script.
+        `reached` lists the hosts that the batch connects to. `ssh` is the ssh wrapper script from Fence.ssh().
         """
         project = root / "project"
         project.mkdir()

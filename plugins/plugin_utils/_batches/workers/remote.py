@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Connect apply to its runners: collect what a rollout needs from this run, and supervise it."""
+"""Let apply run Kubespray on remote machines (runners): collect the inputs, then start and supervise the batches."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def of_task(
 
 
 class Remote:
-    """Implements the Runners interface of _lifecycle.context."""
+    """Runs the workers' part of an apply step on remote machines. Implements _lifecycle.context.Runners."""
 
     def __init__(
         self, parent: Parent, manager: Any, loader: Any, given: options.Options, directory: Path
@@ -68,7 +68,10 @@ class Remote:
         self.groups: Mapping[str, Sequence[str]] = manager._inventory.get_groups_dict()
 
     def prepare(self, work: OnRunners) -> Callable[[], int] | None:
-        """Return a function that does the work on runners, or None if it must run locally. Both raise RefusedError."""
+        """Return a function that does the work on remote runners, or None if it must run on the control node.
+
+        This method and the returned function raise RefusedError.
+        """
         try:
             if (root := collection.find()) is None:
                 raise collection.KubesprayError(collection.not_installed())
@@ -87,7 +90,8 @@ class Remote:
         return partial(self._run, work, cluster, needed, limits)
 
     def _limits(self, work: OnRunners) -> list[int]:
-        # Ignore the inventory, as Ansible does when it evaluates the play keyword `serial`.
+        # Read `serial` only from extra variables and the import's vars. Ansible also ignores the inventory when it
+        # evaluates that play keyword.
         given = {
             "serial": waves.DEFAULT_SERIAL,
             **self._parent.variables,
@@ -145,9 +149,9 @@ class Remote:
 def _supervise(
     make: Callable[[Callable[[str], None]], rollout.Rollout], main: int, lifeline: int, output: int
 ) -> int:
-    """Run the rollout in a separate process, so that it fences the batches even if apply is killed.
+    """Run the batches. This is the body of a separate process, which survives if apply is killed.
 
-    The cluster lock is held until this process exits.
+    It can then still revoke the batches' access to the hosts (fencing). The cluster lock is held until it exits.
     """
     Display().set_queue(None)
     descriptor = streams.STANDARD[1] if streams.is_direct() else output

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Run the worker batches of a step in waves. A batch is fenced before any of its hosts is planned again."""
+"""Run Kubespray on workers through remote runners, in waves of parallel batches.
+
+Before a host is assigned to another batch, its previous batch is fenced: it can run no more commands on the host.
+"""
 
 from __future__ import annotations
 
@@ -33,10 +36,12 @@ from .cluster import Cluster
 from .options import Options
 from .package import INVENTORY, Package
 
-# After FAILED nothing runs on the hosts, and the step may clean up. After HALTED it must leave the nodes as they are.
+# The exit statuses of a rollout. After FAILED, no command is running on the hosts, so the caller may clean up. After
+# HALTED, commands may still be running, so the caller must leave the nodes as they are.
 FAILED, HALTED = 2, 3
 WAIT_SECONDS, POLL_SECONDS = 300, 5
-# Receptor does not report a dead node, and a slow download prints nothing.
+# A runner that prints nothing for this long counts as lost. The timeout is needed because Receptor does not report a
+# dead node, and is long because a slow download prints nothing.
 SILENCE_SECONDS = 900
 _LAST_LINES = 20
 _CHANGED = re.compile(r"^(\S+) +: ok=\d+ +changed=([1-9]\d{0,8})", re.MULTILINE)
@@ -45,9 +50,9 @@ _COLOR = re.compile(r"\x1b\[[\d;]*m")
 
 @dataclass
 class Rollout:
-    """Runs the batches of one step.
+    """Runs the batches of workers for one step of apply.
 
-    `limits` comes from waves.limits() if the work drains nodes. `arguments` are added to each batch's command.
+    If the step drains nodes, `limits` has the maximum size of each wave. `arguments` are added to each batch's command.
     """
 
     work: OnRunners
@@ -89,7 +94,10 @@ class Rollout:
         return 0
 
     def _note(self, wave: list[str]) -> None:
-        """Update the operation record and the journal, which the batches themselves cannot reach."""
+        """Store the upgrade's progress in operation.json, and the changed-task counts for the final summary.
+
+        The batches cannot do this themselves, because they run on other machines.
+        """
         with operation.editing(self.directory) as record:
             if record.upgrade and self.work.drains:
                 record.upgrade.done = sorted({*record.upgrade.done, *self._done})
@@ -154,7 +162,7 @@ class Rollout:
         )
 
     def _run_batch(self, variables: Mapping[str, object], runner: str, job: runners.Job) -> str:
-        """Run one fenced batch. Return why the runner was lost, or ""."""
+        """Run one batch under its own fencing token. Return why the runner failed or disconnected, or ""."""
         hosts = self._batches[job.number]
         reached = [*hosts, *self.cluster.shared]
         token = fence.Fence(self._id, job.number, reached, self.cluster.execute)
@@ -162,7 +170,8 @@ class Rollout:
         if self.work.drains:
             extra["serial"] = "100%"
             if self._lost.intersection(hosts):
-                # Otherwise Kubespray neither drains nor uncordons a node that is cordoned already.
+                # The lost batch may have left a node cordoned. Without this flag, Kubespray neither drains nor
+                # uncordons a node that is already cordoned.
                 extra["upgrade_node_always_cordon"] = True
         self.say(f"BATCH {job.number} on {runner}: {some(hosts)}")
         try:

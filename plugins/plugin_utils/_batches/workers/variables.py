@@ -27,10 +27,11 @@ from ..._text.outside import is_vaulted
 
 KEY_FILES = ("ansible_private_key_file", "ansible_ssh_private_key_file")
 CERTIFICATE_KEY = "kubeadm_certificate_key"
-# playbooks/kubespray.yml uploads the certificates if this variable is set on the first control plane host. It is
-# removed there, because the control node uploads them once per wave. Kubespray itself reads only the worker's value.
+# The variable to omit from the first control plane host in a batch's inventory. If it were set, playbooks/kubespray.yml
+# would upload the certificates in every batch, but the control node does that once per wave. Kubespray is not affected,
+# because it reads only the worker's value.
 _STARTS_UPLOAD = "etcd_deployment_type"
-# A role that is not listed counts as running on workers.
+# Matches the paths of Kubespray's roles that never run on workers. Every other role is assumed to run there.
 _NOT_ON_WORKERS = re.compile(
     r"roles/(kubernetes/(control-plane|client)/|kubernetes-apps/(?!policy_controller/)|recover_|remove|reset/)"
     r"|.*/molecule/"
@@ -57,17 +58,18 @@ def read_on_workers(kubespray: Path) -> set[str]:
             continue
         code = _COMMENT.sub("", text)
         if "defaults" in relative.parts:
-            # Keep all default names, since some are read by a computed name. Keep a secret only if other code refers to
-            # it.
+            # Count the name of every default as read, since Kubespray reads some by a computed name. The exception is a
+            # secret's name, so that a secret is sent to runners only if other code refers to it.
             code = _DEFINITION.sub(lambda name: "" if secrets.in_name(name[1]) else name[0], code)
         found.update(re.findall(r"\w+", code))
     return found
 
 
 class Variables:
-    """The user's variables that a batch needs. Raises UnsupportedError.
+    """The subset of the user's variables that is sent to a remote runner. Raises UnsupportedError.
 
-    `hosts` holds each host's variables, `extra` the names of the extra variables, and `read` the words in the roles.
+    `hosts` holds each host's variables, and `extra` the names of the extra variables. `read` has the names that
+    Kubespray may read on workers, from read_on_workers().
     """
 
     def __init__(
@@ -84,7 +86,8 @@ class Variables:
             for host, values in hosts.items():
                 for name in names & defined[host]:
                     self._hosts[host][name] = _portable(name, values.raw(name), values, referenced)
-                    # k8n_ variables never count as secret, because the audit compares the waivers of all hosts.
+                    # Secrets are withheld for hosts outside the batch. k8n_ variables never are, because the audit
+                    # compares the waivers of all hosts.
                     if not name.startswith("k8n_") and _is_credential(name, values.raw(name)):
                         self._secret[host].add(name)
             names = referenced & unseen
@@ -129,7 +132,10 @@ class Variables:
 
 
 def _is_credential(name: str, value: object) -> bool:
-    """Return True for a credential. An encrypted address is not one: Kubespray needs it for hosts outside the batch."""
+    """Return whether a variable is a credential, which a runner gets only for the hosts that it connects to.
+
+    A vault-encrypted address is not one, because Kubespray needs the addresses of all hosts.
+    """
     return is_secret(name, value) and (secrets.in_name(name) or isinstance(value, (Mapping, list)))
 
 

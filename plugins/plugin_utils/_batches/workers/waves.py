@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Choose the workers that run next, from the live state of the nodes. A wave has at most one batch per runner."""
+"""Choose the next wave from the live state of the nodes. A wave is a set of parallel batches, one per runner."""
 
 from __future__ import annotations
 
@@ -42,10 +42,11 @@ def states(output: str, node_names: Mapping[str, str]) -> dict[str, str]:
 def to_add(
     pending: Sequence[str], lost: Collection[str], live: Mapping[str, str], new: Collection[str]
 ) -> Wave:
-    """Return the next wave of workers to add. A lost batch is repeated only if all existing nodes are Ready.
+    """Return the next wave of workers to add to the cluster.
 
-    This is the same condition as in plan. The batch's registered nodes run again too, because Kubespray sets labels and
-    taints after the join.
+    After a runner has failed, its hosts (`lost`) are retried only if no existing node is NotReady or missing, which the
+    plan playbook also requires before it adds workers. Hosts that have already joined are retried too, because
+    Kubespray sets labels and taints after the join.
     """
     unhealthy = [host for host in live if live[host] in (NOT_READY, ABSENT) and host not in new]
     return Wave([], unhealthy) if lost and unhealthy else Wave([*pending], [])
@@ -58,9 +59,9 @@ def to_upgrade(
     limit: int,
     known: Loads,
 ) -> Wave:
-    """Return the next wave to upgrade, starting with the unfinished hosts of lost batches.
+    """Return the next wave to upgrade. Hosts that a failed runner (`lost`) left unavailable come first.
 
-    Every unavailable node counts against `limit`.
+    `limit` is the maximum number of unavailable nodes, including those that are already NotReady or cordoned.
     """
     unavailable = [host for host in live if live[host] != READY]
     unfinished = [host for host in pending if host in lost and live[host] in (NOT_READY, CORDONED)]
@@ -68,12 +69,12 @@ def to_upgrade(
     size = len(unfinished) + max(0, limit - len(unavailable))
     candidates = [*unfinished, *available] if size > len(unfinished) else unfinished
     wave = next(chosen(candidates, [size], known), [])
-    # An unfinished host that is not in this wave still counts as unavailable.
+    # Shrink the wave by each half-upgraded host that it leaves out, because such a host stays unavailable.
     return Wave(wave[: size - len({*unfinished} - {*wave})], unavailable)
 
 
 def split(hosts: Sequence[str], runners: int, size: int) -> list[Sequence[str]]:
-    """Split the hosts evenly into at most one batch per runner. Hosts that exceed `size` are left for later."""
+    """Split the hosts evenly into one batch per runner, of at most `size`. The remaining hosts are left out."""
     taken = hosts[: runners * size]
     count = min(runners, len(taken))
     return [taken[len(taken) * n // count : len(taken) * (n + 1) // count] for n in range(count)]
