@@ -31,7 +31,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 
 SAMPLE = Path("inventory") / "sample" / "group_vars"
 
-# ansible-core depends on packaging, so this import fails only in ansible-test's import check.
+# The import can fail only in ansible-test's import check, because ansible-core itself depends on packaging.
 with contextlib.suppress(ImportError):
     from packaging.specifiers import InvalidSpecifier, SpecifierSet
 
@@ -57,8 +57,8 @@ _WINDOW_VARIABLES = {"minimal_ansible_version": ">=", "maximal_ansible_version":
 class KubesprayError(Exception):
     """Kubespray is missing or unusable. The message includes the fix.
 
-    If `installed` is given, the message ends with the command to reinstall that path. The attribute `why` omits that
-    advice, for a Kubespray that is not an installed collection.
+    If `installed`, the collection's path, is given, the message ends with the command to reinstall it. The attribute
+    `why` has the cause alone, for callers that read a checkout, where reinstalling would not help.
     """
 
     def __init__(self, why: str, installed: Path | None = None) -> None:
@@ -197,7 +197,7 @@ def damaged(why: str) -> KubesprayError:
 
 
 def installing(line: str) -> Command:
-    """An installation command, with the cluster directory filled in if Ansible runs in one."""
+    """Wrap an installation command for display. Its NAME placeholder becomes "." inside a cluster directory."""
     if IN_A_VENV not in line:
         return on_control_node(line)
     if own_installation():
@@ -233,10 +233,10 @@ def _has_tested_core() -> bool:
 
 
 def install_command() -> str:
-    """Return the command that installs the Kubespray collection, and distlib, which its manifest needs.
+    """Return the command that installs the Kubespray collection, and distlib, which ansible-galaxy needs for it.
 
-    If ansible-core has another version, return the command that creates a venv instead: Kubespray would not run, and
-    ansible-galaxy 2.21 refuses to install it.
+    If the current ansible-core is not the version that Kubespray requires, return the command that creates a venv
+    instead. Kubespray would not run on it, and ansible-galaxy 2.21 refuses to install it.
     """
     if not (_can_pip_install() and _has_tested_core()):
         return IN_A_VENV

@@ -32,7 +32,7 @@ from .collection import (
     text,
 )
 
-# ansible-core depends on packaging, so this import fails only in ansible-test's import check.
+# The import can fail only in ansible-test's import check, because ansible-core itself depends on packaging.
 with contextlib.suppress(ImportError):
     from packaging.requirements import InvalidRequirement, Requirement
     from packaging.specifiers import InvalidSpecifier, SpecifierSet

@@ -35,7 +35,8 @@ _MADE = re.compile(r"/addons/([\w-]+)")
 # The role whose defaults all other roles share.
 _SHARED = re.compile(r"kubespray[_-]defaults")
 _ENGINE, _ADDONS, _CONTROL_PLANE = "container-engine", "kubernetes-apps", "kubernetes/control-plane"
-# These roles can run on their own on a live cluster. The exception, _NOT_ALONE, needs results from the calico role.
+# The roles in _ALONE can be run on a live cluster without the rest of cluster.yml; those in _PER_HOST also affect only
+# their own host. _NOT_ALONE is an exception, because it needs results from the calico role.
 _PER_HOST = (_ENGINE, "kubernetes/node", "kubernetes/node-label", "kubernetes/node-taint")
 _ALONE = (*_PER_HOST, _ADDONS, _CONTROL_PLANE)
 _NOT_ALONE = ("kubernetes-apps/policy_controller",)
@@ -57,9 +58,9 @@ class Reach(NamedTuple):
 
 
 class _Text(NamedTuple):
-    """The possible variable names in one piece of source: a role's file, a play or a role entry.
+    """The possible variable names in one piece of source: a role's file, a play, or a play's entry for a role.
 
-    `condition` is true for a role entry, that is, the conditions and parameters with which the role is run.
+    `condition` is true for such an entry, whose words come from its `when` and its parameters.
     """
 
     role: str
@@ -77,7 +78,7 @@ class Roles:
         self.index = source.of(root)
         self.playbook = playbook(self.index)
         self._texts: list[_Text] = []
-        # By variable: the words in its default value, and the roles that define their own value for it.
+        # Both keyed by variable. _made_of has the words in its default value, and _given_by the roles that define it.
         self._made_of: dict[str, set[str]] = {}
         self._given_by: dict[str, set[str]] = {}
         # By role: the tags of each place where the playbook runs it.
@@ -169,7 +170,8 @@ class Roles:
         for role in readers:
             place = self._place(role)
             if place is None:
-                # The role belongs to another playbook, or is included in a way that this analysis cannot see.
+                # cluster.yml does not list this role. If another playbook does, ignore it. Otherwise it is included in
+                # a way that this analysis cannot see, so all of cluster.yml must run.
                 whole = whole or not _is_below(role, self._named)
                 continue
             needed = {self._rarest(each) for each in self._places[place] if "always" not in each}
@@ -179,7 +181,8 @@ class Roles:
                 whole = whole or None in needed or not alone
                 per_host = per_host and _is_below(role, _PER_HOST)
                 tags |= {tag for tag in needed if tag}
-        # A role may install a downloaded file by its path, without mentioning the variable.
+        # If the variable affects a download but no tag was found, run all of cluster.yml: a role may install the
+        # downloaded file by its path, without mentioning the variable.
         whole = whole or (not tags and any(name.startswith("downloads.") for name in names))
         return Reach(None if whole else frozenset(tags), upgrades, per_host and not whole)
 
@@ -190,9 +193,9 @@ class Roles:
         return role or None
 
     def _rarest(self, tags: frozenset[str]) -> str | None:
-        """Return the tag that selects the fewest roles. For a container engine, return the tag shared by all engines.
+        """Return the one of `tags` that selects the fewest roles, but prefer container-engine if it is among them.
 
-        Up to Kubespray v2.30, each engine also has its own tag.
+        Up to Kubespray v2.30, each container engine also has a tag of its own, which would otherwise win.
         """
         if _ENGINE in tags:
             return _ENGINE

@@ -17,17 +17,17 @@ from .index.tasks import Task
 from .reach import Reach, Roles
 
 FACTS, DOWNLOAD = "facts", "download"
-# Tasks can also depend on each other through files, which variable analysis cannot see. Only in these roles does a tag
-# cover a whole component, so only they are subdivided.
+# The roles of which only a part may be run, by a task-level tag. In these, each tag covers a whole component. In other
+# roles, tasks may depend on each other through files, which an analysis of variables cannot see.
 _DIVISIBLE = ("kubernetes/node", "kubernetes-apps/ansible")
 _DOWNLOADED = ("downloads.", "local_release_dir")
 # The container engine roles download their own files, so they do not need the download tag.
 _ENGINE = "container-engine"
 _BOOTSTRAP = "bootstrap_os"
-# Facts that need not come from an earlier task. Each download sets the first two again, and the last is true only if
-# the same run has replaced certificates.
+# Facts that a run with --tags may leave unset. Each download sets download_force_cache and file_path_cached anew, and
+# etcd_secret_changed is true only if the same run has replaced certificates.
 _TRANSIENT = {"download_force_cache", "file_path_cached", "etcd_secret_changed"}
-# Set only on hosts with a read-only /usr, such as Flatcar and Fedora CoreOS.
+# The facts that Kubespray sets only on hosts with a read-only /usr, such as Flatcar and Fedora CoreOS.
 IMMUTABLE_OS_FACTS = frozenset(
     {"bin_dir", "is_fedora_coreos", "kubelet_flexvolumes_plugins_dir", "usr"}
 )
@@ -52,7 +52,9 @@ class Selection:
         readers, names = self._roles.trace(variable)
         tags = {each for tag in wide.tags for each in self._divide(tag, readers, names) or {tag}}
         needs_facts = any(self._missing(tags))
-        # The `facts` tag selects the OS variables of bootstrap_os, but not the task that detects the OS.
+        # Run all of cluster.yml if adding the `facts` tag would not provide every missing variable. That tag does not
+        # help for the role bootstrap_os: it selects the tasks that set the OS variables, but not the one that detects
+        # the OS.
         if needs_facts and any(
             task.role == _BOOTSTRAP or not task.runs_with({FACTS})
             for _name, task in self._missing(tags, {FACTS})
@@ -72,14 +74,15 @@ class Selection:
         }
 
     def _divide(self, tag: str, readers: set[str], names: set[str]) -> set[str]:
-        """Return tags that select a subset of `tag`'s tasks, covering all that read `names`. Empty if none exist."""
+        """Return narrower tags that still select every task of `tag` that reads `names`, or an empty set if none do."""
         roles = readers & {
             role for role, tags, _words in self._roles.playbook.placements if tag in tags
         }
         if not roles <= {*_DIVISIBLE} or any(self._handlers(role) & names for role in roles):
             return set()
         whole = self._selected({tag})
-        # The `kubelet` tag also selects the adduser tasks, which ensure that the user `kube` exists.
+        # A narrower tag may also select the adduser role, as `kubelet` does. That role only ensures that the user
+        # `kube` exists.
         allowed = whole | {
             number for number, task in enumerate(self._tasks) if task.role == "adduser"
         }
@@ -110,23 +113,26 @@ class Selection:
     def _missing(
         self, tags: AbstractSet[str], also: AbstractSet[str] = frozenset()
     ) -> Iterator[tuple[str, Task]]:
-        """Yield (variable, setter) if a task selected by `tags` or `also` needs an earlier task outside `tags`."""
+        """Yield (variable, task that sets it) for each variable that a run with only `tags` would lack.
+
+        The variables are those read by the tasks that `tags` or `also` select.
+        """
         selected = self._selected(tags | also)
         setters: dict[str, list[Task]] = {}
         for number, task in enumerate(self._tasks):
-            # Even a skipped task overwrites its registered result.
+            # Replace any earlier setter of this name, because even a skipped task overwrites its registered variable.
             setters[task.register] = [task]
             if number in selected and task.role != _BOOTSTRAP:
                 for name in (self._roles.sources(task.words) & setters.keys()) - self._unset:
-                    # A task that only computes facts needs the variable to be defined, but not the value from a full
-                    # run.
+                    # A task that only `also` selects just computes facts. It is enough that the variable is defined for
+                    # it, even if a full run would give another value.
                     if not task.runs_with(tags) and (
                         name in task.facts or any(each.runs_with(also) for each in setters[name])
                     ):
                         continue
                     for setter in setters[name]:
-                        # One-word result names such as "usr" occur in unrelated text, so they count only within the
-                        # same role.
+                        # A one-word variable name such as "usr" also occurs in unrelated text, so it counts as a
+                        # dependency only within the same role.
                         if not setter.runs_with(tags) and ("_" in name or setter.role == task.role):
                             yield name, setter
             for name in task.facts:

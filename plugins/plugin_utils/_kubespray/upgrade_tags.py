@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The tags that select what remains of an interrupted upgrade_cluster.yml."""
+"""The --tags values with which to resume an interrupted run of Kubespray's upgrade_cluster.yml."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ _DRAIN = "pre-upgrade"
 
 
 def of_cluster(root: Path) -> list[str]:
-    """Return the tags of the plays after the first drain, except those shared with a play that drains nodes."""
+    """Return the tags for the cluster-wide plays that follow the first drain in upgrade_cluster.yml.
+
+    Tags that a draining play also has are left out, so that a run with these tags drains no node.
+    """
     plays = _from_first_drain(root)
     return sorted(set[str]().union(*plays).difference(*(tags for tags in plays if _DRAIN in tags)))
 
@@ -30,7 +33,10 @@ def from_first_drain(root: Path) -> list[str]:
 
 
 def _from_first_drain(root: Path) -> list[set[str]]:
-    """Return each play's tags from the first drain on, or [] if tags cannot select all the work of those plays."""
+    """Return the tags of each play, starting with the first that drains nodes.
+
+    Return [] if those plays have untagged work, which a run with --tags would miss.
+    """
     try:
         plays = yaml.safe_load((root / "playbooks/upgrade_cluster.yml").read_bytes())
         tags = [

@@ -20,7 +20,8 @@ from .index import source
 
 _TEXTS = (".yml", ".yaml", ".j2")
 _SET = re.compile(r"^([A-Za-z_]\w*)\s*:(?=\s|$)", re.MULTILINE)
-# The sample inventory lists most variables in comments. Prose is rarely one lowercase word before a colon.
+# Matches a commented-out variable, as in "# name: value". The sample inventory lists most variables that way, and prose
+# rarely has a single lowercase word before a colon.
 _SHOWN = re.compile(r"^#+ ?([a-z_]\w*):(?=\s|$)", re.MULTILINE)
 _KEY = re.compile(r"""["']?\b([A-Za-z_]\w*)["']?\s*[:=]""")
 _ENCRYPTED = "$ANSIBLE_VAULT"
@@ -132,7 +133,10 @@ def texts(directory: Path) -> dict[str, str]:
 
 
 def _is_binary(path: Path) -> bool:
-    """Detect binaries such as kubectl, which have no suffix, like some inventories, and take seconds to search."""
+    """Return whether a file is a binary, such as kubectl.
+
+    Such a file has no suffix, like some inventories, and searching it for variables would take seconds.
+    """
     with path.open("rb") as file:
         return b"\0" in file.read(_FIRST_BYTES)
 

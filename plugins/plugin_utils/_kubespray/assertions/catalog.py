@@ -5,11 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Find the gates in Kubespray's source. A gate is a task whose purpose is to fail the run.
+"""Find the gates in Kubespray's source: the tasks that check a condition and fail the run if it is not met.
 
-A gate that ignore_assert_errors disables can use any module. Of the other tasks, only assert and fail tasks count.
-
-flow.py determines which gates a playbook reaches, and with which variables.
+A gate is any assert or fail task, and any other task that ignore_assert_errors disables. flow.py determines which gates
+a playbook reaches, and with which variables.
 """
 
 from __future__ import annotations
@@ -69,8 +68,8 @@ class Include:
     def leads_to(self, files: set[str]) -> bool:
         """Return whether this task includes one of `files`.
 
-        Many roles include the download role's tasks for a single download. Those includes are ignored, because the
-        download role includes the same tasks itself.
+        An include of the download role's tasks from another role does not count. Many roles do that for a single
+        download, and the same tasks are already reached through the download role itself.
         """
         is_borrowed = self.target.startswith(_DOWNLOAD) and not self.place.file.startswith(
             _DOWNLOAD
@@ -101,7 +100,7 @@ class Text:
 
 @dataclass
 class Catalog:
-    """The gates, includes and variable assignments found in the source of one Kubespray."""
+    """The check tasks (gates), includes and variable assignments found in the source of one Kubespray."""
 
     root: Path
     gates: dict[Place, Gate]
@@ -200,9 +199,10 @@ def _gated_files(includes: list[Include], files: set[str]) -> set[str]:
 
 
 def _gates(switched: list[Text], texts: list[Text]) -> dict[Place, Gate]:
-    """Return the gates with unique ids. Tasks with the same name are numbered in file and line order.
+    """Return the check tasks by location, each with a unique id. Tasks of the same name get a numeric suffix.
 
-    Gates that can be disabled are numbered first, because waivers refer to their ids.
+    Those that ignore_assert_errors can disable are numbered first, so that their ids, which users' waivers refer to, do
+    not depend on the others. Within each kind, the order is by file and line.
     """
     gates: dict[Place, Gate] = {}
     counts: dict[str, int] = {}

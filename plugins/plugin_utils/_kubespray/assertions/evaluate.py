@@ -55,8 +55,8 @@ class Evaluator:
         self._guards: dict[tuple[int, int, str], bool] = {}
 
     def run(self, flow: Flow) -> Findings:
-        """Return the verdict of every gate that the playbook reaches, for each host that reaches it."""
-        # Include the hosts outside --limit: checks read their facts from the cache.
+        """Return the predicted result of every check task that the playbook reaches, for each host."""
+        # Keep the facts of hosts outside --limit too, because Kubespray's checks read them from the fact cache.
         facts.narrow(self.reader.variables, self.reader.inventory.hosts.values(), flow)
         for part in flow.plays:
             part.regroup()
@@ -111,7 +111,7 @@ class Evaluator:
                 self.reader.variables.set_nonpersistent_facts(each.name, found)
 
     def _taint(self, step: Step, hosts: Iterable[Any], reason: str) -> None:
-        # In a chain of unknown variables, report only the root cause: the first task without a result.
+        # If this task failed to simulate only because an earlier one did, keep that earlier task as the reason.
         text = reason
         if not reason.startswith(_DEPENDS):
             text = f"{_DEPENDS} '{step.task.name}' at {step.place}: {reason}"
@@ -239,7 +239,8 @@ def _undefined(name: str, step: Step, in_condition: bool) -> Verdict:
         values=((name, "undefined"),),
         message=f"'{name}' is undefined",
         fix=fix,
-        # ignore_assert_errors skips the assertion, but its conditions may still be evaluated.
+        # If the undefined variable is in a `when` condition, ignore_assert_errors may not avoid the error, so a waiver
+        # must not cover it.
         broken=in_condition,
     )
 

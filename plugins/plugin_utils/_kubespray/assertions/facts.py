@@ -22,7 +22,7 @@ from .steps import Flow, templates
 
 
 def narrow(variables: Any, hosts: Collection[Any], flow: Flow) -> None:
-    """Keep only the facts that the flow's steps mention. Only this process's variable manager is affected."""
+    """Keep only the facts that the tasks in `flow` mention. Only this process's variable manager is affected."""
     cache = variables._fact_cache
     # Start with empty facts, which makes the get_vars calls below fast.
     narrowed: dict[str, dict[str, Any]] = {host.name: {} for host in hosts}

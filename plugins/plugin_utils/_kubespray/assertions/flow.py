@@ -57,8 +57,8 @@ class Reader:
         if not (root / "playbooks" / f"{playbook}.yml").is_file():
             raise KubesprayError(f"{root}: Kubespray has no playbook '{playbook}'.")
         flow = Flow(catalog, [], [])
-        # Expand only the dynamic includes that lead to a wanted file. Start with the files that contain gates, then add
-        # the files that set the variables they read, until the set stops growing.
+        # Expand only the dynamic includes that lead to a file in `wanted`. Start with the files that contain check
+        # tasks, then add the files that set the variables which those read, until the set stops growing.
         wanted = catalog.leading_to({place.file for place in catalog.gates})
         try:
             flow.plays = self._plays(root, playbook, play_vars)
@@ -98,7 +98,7 @@ class Reader:
     def _collect(self, flow: Flow, wanted: set[str]) -> set[str]:
         """Fill in each play's steps, expanding the includes that lead to a `wanted` file.
 
-        Return the names of the variables that the gates depend on.
+        Return the names of the variables that Kubespray's check tasks depend on.
         """
         flow.unresolved.clear()
         for part in flow.plays:
@@ -124,7 +124,8 @@ class Reader:
             place = self._place(flow.catalog.root, task)
             gate = flow.catalog.gates.get(place)
             if (gate is None or gate.fixed) and SWITCH in str(task.when):
-                # The task inherits ignore_assert_errors from a parent that is not visible in its own file.
+                # The task inherits an ignore_assert_errors condition from an include or role that the scan of its file
+                # could not see, so register it as a check that can be disabled.
                 shown = str(task.name or place)
                 gate = Gate(gate.id if gate else names.slug(shown), shown, place)
                 flow.catalog.gates[place] = gate
@@ -149,7 +150,7 @@ class Reader:
             flow.unresolved.append((place, known.target))
         for target in targets:
             if not _target_exists(flow.catalog.root, include, target):
-                continue  # for example, `kube_network_plugin: none` has no role, and no host includes it
+                continue  # e.g. there is no role for `kube_network_plugin: none`
             key = part.play, include, target
             if key not in self._expanded:
                 self._expanded[key] = self._expand(*key)
@@ -206,7 +207,7 @@ class Reader:
         return list(load(str(path), **dict.fromkeys(trust, True)) or [])
 
     def _relevant(self, flow: Flow) -> set[str]:
-        """Return the variables that the gates read, directly or through the tasks that set those variables."""
+        """Return the variables that the check tasks read, directly or through the tasks that set those variables."""
         relevant: set[str] = {"groups", "group_names"}
         read: set[int] = set()
         grown = True
@@ -238,7 +239,10 @@ class Reader:
 
 
 def _target_exists(root: Path, include: Task, target: str) -> bool:
-    """Return whether the include's target exists in Kubespray. A host that skips the include may name any target."""
+    """Return whether the file or role that an include refers to exists in Kubespray.
+
+    It may not, because the target is also rendered for hosts on which the include's condition is false.
+    """
     if short_action(include) == "include_role":
         return (root / "roles" / target.removeprefix(f"{collection.COLLECTION}.")).is_dir()
     folder = Path(include.get_path().rpartition(":")[0]).parent

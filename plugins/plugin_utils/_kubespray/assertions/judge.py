@@ -36,7 +36,8 @@ def truth(templar: Templar, condition: Any) -> bool:
         return condition is not False
     if names.is_template(condition):
         return str(templar.template(condition)).strip() == "True"
-    # Same as Ansible's Conditional, but without its warning about non-boolean results, which concerns Kubespray's code.
+    # Evaluate it as Ansible's Conditional class does. That class is avoided because it warns about non-boolean results
+    # in Kubespray's code, which the user cannot fix.
     return (
         str(templar.template(f"{{% if {condition} %}}True{{% else %}}False{{% endif %}}")) == "True"
     )

@@ -17,12 +17,13 @@ from typing import Any
 from jinja2 import Environment, TemplateError, nodes
 
 _JINJA = Environment(extensions=["jinja2.ext.do", "jinja2.ext.loopcontrols"])
-# These variables contain everything, so they are not searched. A key looked up in them counts as a variable name.
+# Ansible's variables that hold all other variables or hosts. Their content is not searched for dependencies; instead, a
+# key looked up in them, as in hostvars[h].ip, counts as a variable name.
 EVERYTHING = frozenset({"hostvars", "vars", "ansible_facts", "groups"})
 
 
 def slug(task: str) -> str:
-    """Return a gate's id: the lowercase task name, with each run of non-alphanumerics replaced by "_"."""
+    """Return a check's id: its lowercase task name, with each run of non-alphanumerics replaced by "_"."""
     return re.sub(r"[^a-z0-9]+", "_", task.lower()).strip("_")
 
 

@@ -70,12 +70,12 @@ class Flow:
 
     catalog: Catalog
     plays: list[PlayFlow]
-    # Includes that may contain gates, but whose target could not be rendered from the host variables.
+    # The includes that may contain check tasks, but whose target could not be rendered from the host variables.
     unresolved: list[tuple[Place, str]]
 
     @property
     def gates(self) -> list[Gate]:
-        """All gates of this Kubespray, sorted by file and line, including those that the playbook never reaches."""
+        """All check tasks of this Kubespray by file and line, including those that the playbook never reaches."""
         return sorted(
             self.catalog.gates.values(), key=lambda gate: (gate.place.file, gate.place.line)
         )
@@ -95,7 +95,10 @@ def registered(task: Task) -> list[str]:
 
 
 def target_template(include: Task) -> Any:
-    """Return the unrendered target of a dynamic include. Do not call str() on it: the copy would be untrusted."""
+    """Return the unrendered target of a dynamic include.
+
+    Do not call str() on the result: Ansible would no longer trust the copy as a template, and would not render it.
+    """
     if short_action(include) == "include_role":
         return include._role_name
     return include.args.get("_raw_params") or include.args.get("file")

@@ -24,7 +24,10 @@ _KEY = re.compile(r"^(\w+)\s*:", re.MULTILINE)
 
 
 def variable(error: BaseException, step: Step, catalog: Catalog) -> str | None:
-    """The undefined variable behind the error, if the task will fail on it in the real run too."""
+    """Return the name of the undefined variable behind `error`, if the real run would fail on it too.
+
+    Return None if the variable may be defined by then, for example as a fact or by an earlier task.
+    """
     match = _UNDEFINED.search(str(error))
     tasks = (step.task, *(guard.include for guard in step.guards))
     if not match or any(task.loop is not None or task.ignore_errors for task in tasks):

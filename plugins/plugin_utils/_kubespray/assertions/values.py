@@ -20,7 +20,7 @@ from .names import as_template
 _JINJA = Environment()
 _LONGEST = 160
 _MOST = 8
-# Functions, and large mappings for which only individual keys are shown.
+# The names whose values are not printed: Jinja functions, and large mappings, of which only single keys are shown.
 _NOT_SHOWN = {
     "query",
     "lookup",

@@ -30,25 +30,25 @@ class Verdict:
     reason: str = ""
     # For FAILS: advice specific to these values, if there is any beyond the check's generic advice.
     fix: str = ""
-    # For FAILS: true if the expression could not be evaluated at all. A waiver does not cover that.
+    # For FAILS: true if the expression could not be evaluated at all. The user cannot waive such a failure.
     broken: bool = False
 
 
 @dataclass
 class Findings:
-    """All verdicts by gate id and host, plus the commands to run on the hosts to resolve unknown verdicts."""
+    """The predicted results by check id and host, and the commands to run on hosts to resolve unknown results."""
 
     verdicts: dict[str, dict[str, Verdict]] = field(default_factory=dict)
-    # The ids of the run_once gates, whose verdict on one host applies to all hosts.
+    # The ids of the run_once checks, whose result on one host applies to all hosts.
     once: set[str] = field(default_factory=set)
     # Maps a host to the read-only commands that must run there, without duplicates.
     requests: dict[str, list[dict[str, Any]]] = field(default_factory=dict)
 
     def add(self, gate: str, host: str, verdict: Verdict) -> None:
-        """Record a verdict.
+        """Record the result of a check task (`gate`) on a host.
 
-        Kubespray reaches some gates twice. The first run on a host counts, because later runs see Kubespray's own
-        changes. A failure is always recorded.
+        Kubespray runs some checks twice. The first result is kept, because Kubespray has changed the host by the second
+        time. A failure, however, always replaces an earlier result.
         """
         hosts = self.verdicts.setdefault(gate, {})
         before = hosts.get(host)

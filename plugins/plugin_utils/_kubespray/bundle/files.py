@@ -59,10 +59,11 @@ class File(NamedTuple):
                 if not (begun and any(error in str(exc) for error in _CANNOT_RESUME)):
                     raise
             if algorithm and (found := checksum(part, algorithm)) != self.checksum:
-                # Resuming a corrupt file cannot repair it.
+                # Delete the corrupt file, so that the next download does not resume it.
                 part.unlink()
                 if begun:
-                    # The partial file was from a different file, or the server cannot resume. Start over.
+                    # The download resumed an old partial file, which may have had other content. Try once more from
+                    # scratch.
                     self.fetch(folder)
                     return
                 raise FetchError(f"its checksum is {found}, but Kubespray expects {self.checksum}")

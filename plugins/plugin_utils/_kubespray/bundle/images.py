@@ -22,7 +22,7 @@ from .fetch import FetchError, run
 from .files import checksum
 
 FOLDER = "images"
-# The first release with --preserve-digests.
+# The oldest skopeo release that has --preserve-digests, which fetch() uses.
 _MIN_SKOPEO = (1, 6)
 
 
@@ -57,7 +57,7 @@ class Image(NamedTuple):
 
     @property
     def path(self) -> str:
-        """The image's directory. It has no colon, which the file system of a USB drive may not allow."""
+        """The image's directory in the bundle, with "/" for ":", which a USB drive's file system may not allow."""
         return self.name.replace(":", "/")
 
     def record(self, folder: Path) -> dict[str, Any]:
@@ -84,7 +84,7 @@ class Image(NamedTuple):
         part = place.with_name(f"{place.name}.part")
         shutil.rmtree(part, ignore_errors=True)
         part.mkdir(parents=True)
-        # skopeo rejects a tag together with a digest.
+        # Drop the tag if there is a digest, because skopeo rejects a reference with both.
         source = f"{self.name.rpartition(':')[0]}@{self.digest}" if self.digest else self.name
         run(
             "skopeo", "--override-os", "linux", "--override-arch", self.architectures[0],
@@ -92,7 +92,8 @@ class Image(NamedTuple):
             *(["--all"] if self.digest or len(self.architectures) > 1 else []),
             f"docker://{source}", f"dir:{part}",
         )  # fmt: skip
-        # Remove the old copy only after the download succeeds: it may be complete for fewer architectures.
+        # Remove the old copy only after the download has succeeded, because it may still be usable for some
+        # architectures.
         shutil.rmtree(place, ignore_errors=True)
         part.rename(place)
 
@@ -106,7 +107,7 @@ def _files(place: Path, name: str) -> Iterator[Path]:
         _compare(place / file, part["digest"])
         yield from _files(place, file)
     if "config" in manifest:
-        # An image may contain the same layer twice.
+        # Deduplicate the digests, because an image may contain the same layer twice.
         for digits in dict.fromkeys(map(_digits, [manifest["config"], *manifest["layers"]])):
             _compare(place / digits, f"sha256:{digits}")
             yield place / digits

@@ -34,7 +34,7 @@ def make(
     The manifest is written last, so it never lists a missing item. `root` is the installed Kubespray, and `machines`
     are CPU architectures as printed by `uname -m`. Raises fetch.FetchError and OSError.
     """
-    # Fail before downloading anything if the existing manifest must not be overwritten.
+    # Read the existing manifest first, so that an unreadable one fails the run before anything is downloaded.
     STATE.read(folder)
     values = public(values, root)
     # Download the files first: one of them is kubeadm, which is needed to list the images.
@@ -46,7 +46,8 @@ def make(
         try:
             images.update(_fetched("add-on images", optional, folder, say))
         except fetch.FetchError as exc:
-            # Some add-on images exist for one architecture only. That must not fail the whole bundle.
+            # Some add-on images exist for one architecture only. Keep those that were downloaded, and list the others
+            # as not included, instead of failing the whole bundle.
             images.update(fetch.missing(optional, folder)[0])
             not_included += [
                 f"The bundle lacks the add-on image {line}" for line in str(exc).splitlines()

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The settings that make runtimes and add-ons use a bundle, and what a bundle cannot contain."""
+"""The variables that make a cluster use an offline bundle, and the items that a bundle cannot contain."""
 
 from __future__ import annotations
 
@@ -83,5 +83,5 @@ def not_included(values: Values, root: Path) -> Iterator[str]:
 
 
 def _own_cilium_values(values: Values) -> bool:
-    """Return whether the user set cilium_extra_values. They may contain secrets, so the manifest omits them."""
+    """Return whether the user set cilium_extra_values, which may hold secrets and so stay out of the bundle."""
     return values.get("cilium_extra_values") not in (None, {}, addons.CILIUM_BY_TAG)

@@ -23,7 +23,7 @@ from .fetch import FetchError, run
 from .files import FOLDER, File
 from .images import Image
 
-# Kubespray lists these images itself, and filters them out of kubeadm's list.
+# The images to drop from the output of `kubeadm config images list`, because Kubespray has its own entries for them.
 _LISTED = ("coredns", "pause", "etcd")
 
 

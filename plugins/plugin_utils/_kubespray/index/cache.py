@@ -22,7 +22,10 @@ _KEPT = 16
 
 
 def cached(key: str, build: Callable[[], dict[str, Any]]) -> dict[str, Any]:
-    """Return the cached result for `key`, or call `build` and cache it. The result is always JSON round-tripped."""
+    """Return the cached result for `key`, or call `build` and cache its result.
+
+    A fresh result is also converted to JSON and back, so that it has the same types as a cached one.
+    """
     base = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"))
     path = base / "k8n-cluster" / "index" / f"{key}.json"
     with suppress(OSError, TypeError, ValueError), path.open(encoding="utf-8") as file:

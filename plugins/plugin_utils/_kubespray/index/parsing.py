@@ -18,7 +18,8 @@ import yaml
 # The key that stores each task's line number.
 LINE = "__line__"
 BLOCKS = ("block", "rescue", "always")
-# Match `downloads.NAME` as one word: each role reads only its own entry of that shared mapping.
+# Matches a possible variable name. `downloads.NAME` counts as one name, so that a role that reads one entry of that
+# shared mapping is not taken to read them all.
 _WORD = re.compile(r"\bdownloads\.\w+|[A-Za-z_]\w*")
 
 

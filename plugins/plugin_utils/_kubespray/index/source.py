@@ -182,7 +182,7 @@ def pattern_of(template: object) -> str:
 
 def _paths(top: str) -> Iterator[str]:
     for directory, _below, names in os.walk(top):
-        # Editors leave files such as .main.yml.swp.
+        # Skip hidden files, such as an editor's .main.yml.swp.
         yield from (f"{directory}/{name}" for name in names if not name.startswith("."))
 
 

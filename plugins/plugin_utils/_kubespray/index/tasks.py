@@ -20,7 +20,8 @@ from .parsing import BLOCKS, LINE, sets, words_of
 from .source import Index, include_of, pattern_of, role_and_kind
 
 _SECTIONS = ("pre_tasks", "roles", "tasks", "post_tasks")
-# Kubespray overrides these facts to treat UnionTech as Red Hat. That matters only if a role has a vars file for either.
+# Facts that Kubespray overrides to treat UnionTech as Red Hat. A task that loads OS variables counts as reading them
+# only if its role has a vars file for one of these two systems.
 _RED_HAT_FACTS = {"ansible_os_family", "ansible_distribution_major_version"}
 _OTHER_TEMPLATE = re.compile(r"\{%-?\s*(?:include|import|from|extends)\b|template\\?['\"]\s*,")
 
@@ -37,7 +38,11 @@ class Scope(NamedTuple):
 
 
 class Task(NamedTuple):
-    """One task of a playbook. `gates` holds the tags of each enclosing dynamic include; they are not inherited."""
+    """One task of a playbook.
+
+    `gates` has the tags of each dynamic include around the task. The task does not inherit them, but --tags must select
+    those includes too.
+    """
 
     play: Mapping[str, Any]
     tags: frozenset[str]
@@ -49,7 +54,8 @@ class Task(NamedTuple):
     register: str = ""
     # The file and the line.
     source: tuple[str, int] = ("", 0)
-    # Outermost first; the last is the task itself, with short module names.
+    # The role entries, includes and blocks around the task, outermost first. The last item is the task itself, with its
+    # module name shortened.
     scopes: tuple[Scope, ...] = ()
     templates: tuple[str, ...] = ()
 
@@ -64,7 +70,8 @@ class Task(NamedTuple):
     def reads(self, names: AbstractSet[str]) -> bool:
         if not self.words.isdisjoint(names):
             return True
-        # lookup('vars', ...) can build a variable name from parts, so match on the parts too.
+        # If the task uses lookup('vars', ...), it may build a name such as a_b from "a" and "b". So it counts as
+        # reading a variable if it mentions all parts of the name.
         parts = (
             {part for word in self.words for part in word.split("_")}
             if "vars" in self.words

@@ -27,7 +27,7 @@ def mistakes(directory: str) -> list[str]:
     if safe_directory.is_root_directory(str(path)):
         return [safe_directory.root_mistake("k8n_dir", directory)]
     if re.search(r"[:\x00-\x1f\ud800-\udfff]", str(path)):
-        # Ansible separates collection paths with colons.
+        # Reject a colon, because the path becomes part of ANSIBLE_COLLECTIONS_PATH, where a colon separates entries.
         return [
             f"k8n_dir is {show(str(path))}; the path must not contain colons or non-printable characters."
         ]
@@ -40,7 +40,10 @@ def mistakes(directory: str) -> list[str]:
 
 
 def inside_mistakes(directory: Path, own: Path) -> list[str]:
-    """Reject a directory inside this collection's checkout, which would be copied into itself."""
+    """Return an error if `directory` is inside this collection's checkout (`own`).
+
+    The installation copies the collection, and would copy the directory into itself.
+    """
     if not directory.is_relative_to(own):
         return []
     try:

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Create the directories of an installation, and remove them again if the run fails.
+"""Create the directories for a Kubespray installation (a "release"), and remove them if the run fails.
 
-Other runs may be active at the same time. A release directory is removed recursively only if it has this run's marker.
-A parent directory is removed only if this run created it and it is empty.
+Other Ansible runs may be installing at the same time. So a release directory is removed recursively only if its marker
+file names this run, and a parent directory only if this run created it and it is empty.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ def make(directory: Path, release: Path, mark: str) -> list[Path]:
         (release / MARK).write_text(mark, encoding="utf-8")
     except OSError:
         if release in made:
-            # On a full disk, the marker file may exist but be empty.
+            # Remove the marker, so that the directory is empty: on a full disk, the failed write may have created it.
             (release / MARK).unlink(missing_ok=True)
         _remove_empty(made)
         raise
@@ -84,7 +84,7 @@ def undo(made: Iterable[Path], release: Path, mark: str) -> list[Path]:
 def _remove_empty(made: Iterable[Path]) -> list[Path]:
     removed = []
     for path in reversed(list(made)):
-        # rmdir fails if another process has put files there.
+        # Ignore errors: a directory into which another process has put files is not empty, and must stay.
         with contextlib.suppress(OSError):
             path.rmdir()
             removed.append(path)

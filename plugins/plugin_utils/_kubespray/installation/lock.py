@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A lock that lets only one run at a time change the installations of a cluster directory.
+"""A lock that lets only one Ansible run at a time install Kubespray into a cluster directory.
 
 Each Ansible task is a separate, short-lived process, so the lock file stores the id of the run's main process. If that
 process has exited, the lock is stale and is ignored.
@@ -64,9 +64,10 @@ def _read(file: Path) -> str:
 
 @contextlib.contextmanager
 def _flocked(home: Path) -> Iterator[None]:
-    """Serialize access to the lock file. flock is on the directory, because the file is created and deleted.
+    """Serialize access to the lock file with a flock on its directory, since the file itself comes and goes.
 
-    NFS cannot lock a directory. There, two runs can both get the lock, but only if they start at the same instant.
+    NFS cannot flock a directory, so that error is ignored. On NFS, two runs can then both take the lock, but only if
+    they start at the same instant.
     """
     handle = os.open(home, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
     try:

@@ -51,7 +51,7 @@ class OriginError(Exception):
 class Origin:
     """A resolved source from which Kubespray can be installed."""
 
-    # tag, branch, path or installed
+    # The type of source: "tag", "branch", "path" (a directory) or "installed" (the installed collection).
     kind: str
     # The tag or branch name; for a directory, the version in the collection's metadata.
     version: str
@@ -176,7 +176,7 @@ def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
     if done.returncode:
         lines = done.stderr.splitlines()
         output = next((line for line in lines if line.startswith("fatal:")), "")
-        # git suggests this command if the repository belongs to another user.
+        # If the repository belongs to another user, git prints a command that marks it as safe. Pass that command on.
         trust = next((line.strip() for line in lines if line.strip().startswith(_TRUST)), "")
         for secret in _proxy.secrets(proxy):
             output = output.replace(secret, "********")

@@ -24,7 +24,8 @@ from .origin import Origin
 
 # The root of the running copy of this collection.
 OWN = Path(__file__).resolve().parents[4]
-# The directories used at run time. The other files differ between a checkout and an installed copy.
+# This collection's directories that are used at run time. Only these are hashed, because the other files differ between
+# a checkout and an installed copy.
 _OWN_PARTS = ("meta", "playbooks", "plugins", "roles")
 
 
@@ -59,20 +60,21 @@ class Plan:
     own_collection: Path
     digest: str
     release: Path
-    # True if the release is already installed and passes release.check.
+    # True if this Kubespray is already installed at `release`, and passes release.check().
     ready: bool
-    # The release that the `current` symlink points to.
+    # The installation that the `current` symlink points to.
     current: Path | None
-    # All completely installed releases.
+    # The directories of all complete Kubespray installations.
     complete: list[Path]
     # The interpreter that the user requested, or "".
     python: str
     lock_file: str
     wheelhouse: str
     requirements: list[str]
-    # Incomplete releases left by interrupted runs.
+    # The directories of incomplete installations, left by interrupted runs.
     half_made: list[Path]
-    # Releases to remove after the switch. The new, the previous and the running release are kept.
+    # The installations to remove once `current` points to the new one. The new one, the previous one and the one that
+    # runs this Ansible are kept.
     obsolete: list[Path]
 
     @property
@@ -110,7 +112,7 @@ class Plan:
         return lines
 
     def diff(self) -> dict[str, str]:
-        """Return the releases before and after, in Ansible's diff format."""
+        """Return the list of Kubespray installations before and after the plan, in Ansible's diff format."""
         gone = {*self.half_made, *self.obsolete}
         before = {*self.complete, *self.half_made}
         return {
@@ -142,7 +144,7 @@ class Plan:
 def make(wanted: Wanted, running: Path) -> Plan:
     """Compute the plan. Raises PlanError with all errors.
 
-    `running` is the prefix of the current Python. The release that contains it is never removed.
+    `running` is the prefix of the current Python. The Kubespray installation that contains it is never removed.
     """
     try:
         return _make(wanted, running)
@@ -153,7 +155,8 @@ def make(wanted: Wanted, running: Path) -> Plan:
 
 def _make(wanted: Wanted, running: Path) -> Plan:
     mistakes = [*directories.mistakes(wanted.directory), *proxy.mistakes(wanted.proxy)]
-    # After these errors, do not read the directory (another user may own it) and do not use the proxy.
+    # If the directory or the proxy is invalid, keep collecting other errors, but do not read the directory (another
+    # user may own it) or use the network.
     unfit = bool(mistakes)
     directory = Path(os.path.abspath(os.path.expanduser(wanted.directory)))
     lock_file, wheelhouse = (
@@ -246,7 +249,7 @@ def _origin(wanted: Wanted, complete: list[Path], unfit: bool) -> Origin:
 
 
 def _digest(found: Origin, wanted: Wanted, lock_file: str) -> str:
-    """Hash all inputs that determine a release's content.
+    """Hash all inputs that determine the content of a Kubespray installation.
 
     An automatically chosen Python is excluded, so that adding a Python to the machine does not cause a reinstall.
     """
@@ -261,7 +264,7 @@ def _digest(found: Origin, wanted: Wanted, lock_file: str) -> str:
 
 
 def _releases(home: Path) -> tuple[list[Path], list[Path]]:
-    """Return the complete releases, and the incomplete ones left by interrupted runs."""
+    """Return the complete Kubespray installations in `home`, and the incomplete ones left by interrupted runs."""
     if not home.is_dir():
         return [], []
     found = sorted(path for path in home.iterdir() if path.is_dir() and not path.is_symlink())
@@ -280,7 +283,7 @@ def _is_sound(path: Path, ara: bool) -> bool:
 
 
 def _new_name(home: Path, version: str, digest: str, taken: set[Path]) -> Path:
-    """Return an unused release path. A damaged release is not repaired in place: a new one is created beside it."""
+    """Return an unused directory for a new installation. A damaged one is not repaired: the new one goes beside it."""
     base = f"{version.replace('/', '-')}-{digest[:8]}"
     names = (home / (f"{base}.{number}" if number > 1 else base) for number in range(1, 1000))
     return next(

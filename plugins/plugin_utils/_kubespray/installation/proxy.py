@@ -47,6 +47,6 @@ def redacted(value: Any, hidden: set[str]) -> Any:
 def secrets(proxy: str) -> set[str]:
     """Return the parts of the proxy URL that must be masked in output."""
     parts = urlsplit(proxy)
-    # The user name itself may be a token.
+    # Mask the user name too, because it may be a token.
     secrets = {part for part in (parts.username, parts.password) if part}
     return {proxy, *secrets, *map(unquote, secrets)} if secrets else set()

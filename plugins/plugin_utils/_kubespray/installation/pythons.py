@@ -25,7 +25,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 from ..collection import TESTED_VERSION, Kubespray
 from .core_pythons import CORE_PYTHONS
 
-# ansible-core depends on packaging, so this import fails only in ansible-test's import check.
+# The import can fail only in ansible-test's import check, because ansible-core itself depends on packaging.
 with contextlib.suppress(ImportError):
     from packaging.specifiers import SpecifierSet
 
@@ -77,7 +77,7 @@ def probe(path: str) -> Python | None:
         )
         found = json.loads(done.stdout)
         major, minor, micro = found["version"]
-        # A wrapper script may print its own answer and omit this key.
+        # Default to True: if `path` is a wrapper script that prints its own JSON, this key may be missing.
         usual = found.get("usual", True)
         return Python(str(found["path"]), (major, minor, micro), found["venv"], usual)
     except (OSError, ValueError, KeyError, subprocess.SubprocessError):

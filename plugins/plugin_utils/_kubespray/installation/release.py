@@ -25,15 +25,15 @@ from .. import collection as _kubespray
 from .. import needs
 from .origin import Origin
 
-# ansible-core depends on packaging, so this import fails only in ansible-test's import check.
+# The import can fail only in ansible-test's import check, because ansible-core itself depends on packaging.
 with contextlib.suppress(ImportError):
     from packaging.requirements import Requirement
     from packaging.specifiers import SpecifierSet
 
-# Relative to the cluster directory.
+# The directory that holds the Kubespray installations, relative to the cluster directory.
 HOME = Path(".k8n") / "controller"
 CURRENT = "current"
-# This file is written last, so a release without it is incomplete.
+# The metadata file of an installation. It is written last, so an installation without it is incomplete.
 RECORD = "release.json"
 OWN_COLLECTION = "k8n.cluster"
 # `ansible-galaxy collection install` needs this package for Kubespray, but Kubespray does not declare it.
@@ -66,7 +66,7 @@ def _parse(data: dict[str, Any]) -> dict[str, Any]:
     return {**data, "path": str(data["path"]), "origin": origin}
 
 
-# The controller role writes this file.
+# The definition of release.json, which the controller role writes at the end of an installation.
 STATE = StateFile(
     Path(RECORD),
     1,
@@ -77,9 +77,9 @@ STATE = StateFile(
 
 
 def record(release: Path) -> dict[str, Any] | None:
-    """Return the content of release.json, or None if the release is incomplete, moved or copied.
+    """Return the content of release.json, or None if the installation is incomplete, or was moved or copied.
 
-    A venv works only at the path where it was created. Raises StateError.
+    A moved one is unusable, because a venv works only at the path where it was created. Raises StateError.
     """
     data = STATE.read(release)
     try:

@@ -21,10 +21,11 @@ from ..index.tasks import Scope, Task, playbook
 from ..settings.files import as_templates
 from ..settings.values import Values
 
-# The placeholder for a value that is known only at run time.
+# The placeholder for a value that is known only when Kubespray runs.
 UNKNOWN = "k8n-unknown"
 OF_HOST = re.compile(r"ansible_\w+|inventory_hostname\w*|(?:access_)?ip6?|hostvars")
-# A lookup can generate a password or run a command.
+# Matches every lookup except `vars` and `template`. The others must not be evaluated for a prediction, because they can
+# generate a password or run a command.
 _LOOKUP = re.compile(
     r"""\b(?:lookup|query|q)\s*\(\s*['"](?!(?:ansible\.builtin\.)?(?:vars|template)['"])"""
 )
@@ -52,7 +53,10 @@ def set_at_run_time(index: Index) -> frozenset[str]:
 
 
 def prepared(index: Index, values: Values) -> Values:
-    """Return a host's variables merged with all role defaults, with unsafe lookups replaced by UNKNOWN."""
+    """Return a host's variables merged with all role defaults.
+
+    Values with a lookup that may have side effects are replaced by UNKNOWN.
+    """
 
     def edit(given: Mapping[str, Any]) -> dict[str, Any]:
         groups, own = given.get("groups", {}), [*given.get("group_names", ())]
@@ -137,7 +141,8 @@ class Conditions:
         for condition in conditions(scope.entry):
             template = as_template(condition)
             names = self._values.read_by([template])
-            # A condition on the host's name only selects where the task runs.
+            # Treat these conditions as true: those on an ignored variable, those on a loop item, and those on
+            # inventory_hostname, which only choose the host on which the task runs.
             if names & self._ignored or "item" in names or "inventory_hostname" in template:
                 continue
             yield (

@@ -57,7 +57,10 @@ def decision(task: Task) -> Mapping[str, Any] | None:
 
 
 def listed(playbook: Playbook) -> Iterator[tuple[Task, Task]]:
-    """Yield (cause, task) for each destructive task or handler. `cause` is the task itself, or the notifier."""
+    """Yield (cause, task) for each task or handler that deletes or restarts something.
+
+    For a handler, `cause` is the task that notifies it. Otherwise it is the task itself.
+    """
     known: dict[tuple[str, int], list[Task]] = {}
     for task in playbook.tasks:
         if task.source not in known:

@@ -27,12 +27,15 @@ from .rendering import Renderer, has_output
 from .usage import readers
 
 _PLACEHOLDERS = (UNKNOWN, base64.b64encode(UNKNOWN.encode()).decode(), "checksum")
-# The API server omits fields with these values.
+# The values of fields that the API server omits from an object. Adding such a field is not reported as a change.
 _EMPTY = ("", "0", "0.000s", "false", "[]", "{}", "null")
 
 
 class Change(NamedTuple):
-    """The entries that one output gains and loses. `is_leftover` is true if only the old value produces it."""
+    """The entries that one file, sysctl or API object gains and loses when a variable changes.
+
+    `is_leftover` is true if only the variable's old value produces this output, and `is_new` if only the new one does.
+    """
 
     output: Output
     added: frozenset[Entry] = frozenset()
@@ -56,7 +59,7 @@ class Predictor:
         self._now = Renderer(roles.index, self.values)
 
     def difference(self, name: str, old: Any, max_tasks: int) -> Difference:
-        """Compare the outputs for the variable's current value and for `old`, which is None if it was not set."""
+        """Compare what Kubespray writes with the variable's current value and with `old` (None if it was unset)."""
         if self._or_default(name, old) == self.values.raw(name):
             return Difference((), True)
         values = self.with_old({name: old})
@@ -76,7 +79,8 @@ class Predictor:
         if gone := {each[:2] for each in before if each.kind == "sysctl"} - {
             each[:2] for each in after
         }:
-            # A sysctl key is not a leftover if another task still sets it.
+            # A sysctl that this variable no longer sets is not left over if another task still sets it, so render all
+            # sysctl tasks.
             others = self._now.render(
                 [task for task in self._roles.playbook.tasks if "sysctl" in task.entry]
             )
@@ -103,7 +107,7 @@ class Predictor:
         )
 
     def _tasks(self, name: str) -> list[Task]:
-        """Return the tasks that read the variable, plus the set_fact tasks for their loops and file names."""
+        """Return the tasks that read the variable, and the set_fact tasks behind their loops and file names."""
         found = {id(task): task for task in readers(self._roles, {name}) if has_output(task)}
         loops = words_of(str([*map(selector, found.values())]))
         return [
@@ -119,7 +123,7 @@ def _compare(before: Iterable[Output], after: Iterable[Output]) -> Iterator[Chan
     )
     for key, output in new.items():
         if key not in old:
-            # Omit the entries of a new file or object: too many of them depend on the host.
+            # Report a new file or API object without its content, because too much of that depends on the host.
             yield Change(
                 output,
                 frozenset() if output.kind in ("file", "object") else _known(output.entries),

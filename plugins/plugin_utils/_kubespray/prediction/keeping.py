@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Find the Kubespray variables that would preserve a manual edit. Each candidate is verified by rendering."""
+"""Suggest Kubespray variables that reproduce a manual edit on a host, so that the next run keeps it.
+
+Each suggestion is verified by rendering Kubespray's template with it.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.settings impo
 from ..index.parsing import words_of
 from .overwrites import Edit, Templates, has
 
-# Excludes Jinja syntax, so that text read from a host is never evaluated as a template.
+# Matches values without Jinja syntax. Only those are suggested, so that text read from a host is never evaluated as a
+# template.
 _PLAIN = re.compile(r"""[\w"'./:,=%*@#+ \[\]-]*""")
 _RUNTIME = re.compile(r".*\.runtimes\.([\w-]+)\.(runtime_type|options\.\w+)")
 _COREFILE = ".data.Corefile:"
@@ -92,7 +96,8 @@ def _of_corefile(
 ) -> Iterator[dict[str, Any]]:
     """Yield candidate variables for edited forwarders and new directives in the Corefile's default zone."""
     if edit.name == f"{_COREFILE}.:53/forward":
-        # A suggested list is added to the user's list, so it can reproduce the edit only if the user has none.
+        # Suggest upstream_dns_servers only if it is unset. A suggested list is appended to the user's list, and the two
+        # together would not match the edited Corefile.
         if not templates.values.raw("upstream_dns_servers"):
             yield {"upstream_dns_servers": edit.value.split()[2:]}
         return

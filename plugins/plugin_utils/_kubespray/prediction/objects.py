@@ -35,9 +35,9 @@ _ROLES = ("kubernetes-apps", "network_plugin")
 
 
 class Objects(Templates):
-    """The Templates comparison for API objects. A path is KIND/NAMESPACE/NAME.
+    """Compares live API objects with Kubespray's rendered manifests, as Templates does for files.
 
-    The callback `runs(task, by_kubeadm)` selects the tasks to render.
+    An object's path is KIND/NAMESPACE/NAME. The callback `runs(task, by_kubeadm)` selects the tasks to render.
     """
 
     def __init__(self, index: Index, values: Values, runs: Callable[[Task, bool], bool]) -> None:
@@ -45,9 +45,10 @@ class Objects(Templates):
         super().__init__(index, values)
 
     def unpredicted(self, files: Files) -> list[str]:
-        """Return the objects that cannot be compared: too large, or edited while their template cannot be rendered.
+        """Return the objects that cannot be compared with Kubespray's manifests.
 
-        Such a template is matched to an object by its file name.
+        These are objects that are too large, and edited objects whose name matches the file name of a template that
+        could not be rendered.
         """
         return [
             path
@@ -74,14 +75,15 @@ class Objects(Templates):
         return selector(task)
 
     def _target(self, output: Output, values: Values) -> str:
-        # The DNS autoscaler's ConfigMap is predicted too, but has no manifest.
+        # Compare only the kube-proxy ConfigMap and objects that come from a manifest, which have a `kind`. That
+        # excludes the DNS autoscaler's ConfigMap, which Kubespray does not apply.
         is_applied = output.target == _KUBE_PROXY or any(
             name == ".kind" for name, _value in output.entries
         )
         return output.target if output.kind == "object" and is_applied else ""
 
     def _survives(self, edit: Edit) -> bool:
-        # A checksum field is derived from a ConfigMap, which is compared separately.
+        # Do not report a checksum field: it is derived from a ConfigMap, which is compared separately.
         if "checksum" in edit.name:
             return True
         if edit.path == _KUBE_PROXY:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Convert rendered files and manifests to outputs: the files, flags and objects expected in the cluster."""
+"""Convert Kubespray's rendered templates to Output values: the files, flags and API objects that they produce."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from ..settings.values import Values
 _COMPONENTS = {
     "apiServer": "kube-apiserver", "controllerManager": "kube-controller-manager", "scheduler": "kube-scheduler",
 }  # fmt: skip
-# calicoctl stores its objects as custom resources.
+# Maps the API group in a calicoctl manifest to the group of the custom resource in which the object is stored.
 _GROUPS = {"projectcalico.org": "crd.projectcalico.org"}
 # Matches the files to parse as manifests. Others, such as the kubelet configuration, are compared line by line.
 _MANIFEST = re.compile(r"^(metadata:|kind: (Cluster|KubeProxy)Configuration)", re.MULTILINE)
@@ -54,8 +54,7 @@ class Output(NamedTuple):
 def of_file(path: str, text: str) -> Iterator[Output]:
     """Yield the outputs of a rendered file. `path` is empty for text that is piped to kubectl.
 
-    Raises ValueError for an invalid manifest. Otherwise its objects would look absent, and be reported as new or as
-    leftovers.
+    Raises ValueError for an invalid manifest, because skipping it would make its objects look added or removed.
     """
     try:
         documents = (
@@ -118,7 +117,10 @@ def _flags(section: Mapping[str, Any]) -> str:
 
 
 def _autoscaler(deployment: Output) -> Iterator[Output]:
-    """The DNS autoscaler copies --default-params to its ConfigMap once, and reads only that afterwards."""
+    """Yield the ConfigMap that the DNS autoscaler creates from the --default-params flag of its Deployment.
+
+    The autoscaler does that only once, and from then on reads the ConfigMap and ignores the flag.
+    """
     flags = dict(value.partition("=")[::2] for _name, value in deployment.entries)
     try:
         data = {

@@ -29,7 +29,8 @@ from .rendering import Renderer
 
 # Maps a path to its entries (name to value), as the drift check reads them.
 Files = Mapping[str, Mapping[str, str]]
-# The files that Kubespray writes. The drift check also reads others, which other programs write.
+# The path endings of the files that Kubespray writes. Other files that the drift check reads come from other programs,
+# so Kubespray does not overwrite them.
 _WRITTEN = (
     "/config.toml",
     "/etcd.env",
@@ -37,7 +38,8 @@ _WRITTEN = (
     "/kubelet-config.yaml",
     "/kubeadm-config.yaml",
 )
-# kubeadm adds these flags itself: see controlplane/manifests.go and etcd/local.go in cmd/kubeadm/app/phases.
+# Matches the flags that kubeadm adds by itself, which are therefore not manual edits. See controlplane/manifests.go and
+# etcd/local.go in cmd/kubeadm/app/phases.
 _OF_KUBEADM = re.compile(
     r"--(advertise-address|allocate-node-cidrs|allow-privileged|authorization-mode|bind-address|client-ca-file"
     r"|cluster-(cidr|name|signing-(cert|key)-file)|enable-bootstrap-token-auth|etcd-(\w+file|servers)|(\w+-)?kubeconfig"
@@ -96,7 +98,8 @@ class Templates:
         ]
         self._now = self.render(values)
         self._accepted = [self._now, self.render(values.beside(self._of_run()))]
-        # Kubespray adds these kubelet settings if it detects the cgroupfs driver at run time.
+        # Kubespray adds these kubelet settings if it detects the cgroupfs driver at run time, so they are not manual
+        # edits.
         if cgroupfs := values.raw("kubelet_config_extra_args_cgroupfs"):
             self.accept(values.beside({"kubelet_config_extra_args": cgroupfs}))
 
@@ -129,9 +132,10 @@ class Templates:
         return output.target if output.kind == "file" else ""
 
     def unknown_among(self, names: Iterable[str]) -> set[str]:
-        """Return the non-string variables among `names` that need facts or a lookup.
+        """Return the non-string variables in `names` that cannot be evaluated without facts or a lookup.
 
-        An unknown string can be replaced by a placeholder, but an unknown mapping would lose its keys.
+        A template that reads one cannot be predicted: a placeholder can stand in for a string, but not for the keys of
+        a mapping.
         """
         raw = {name: self.values.raw(name) for name in names}
         return {
@@ -181,14 +185,17 @@ class Templates:
         return missing if 2 * len(missing) < len(expected) else []
 
     def _survives(self, edit: Edit) -> bool:
-        """Return whether the run keeps or adds this entry regardless of the template."""
+        """Return whether an entry that the template lacks survives a Kubespray run, because kubeadm generates it."""
         is_kubeadms = edit.name[:2] != "--" or bool(
             _OF_KUBEADM.fullmatch(f"{edit.name}={edit.value}")
         )
         return edit.is_flag and not edit.written and is_kubeadms
 
     def _of_run(self) -> dict[str, Any]:
-        """Map to UNKNOWN the string variables that the run may override or that depend on group membership."""
+        """Return {name: UNKNOWN} for each string variable in the templates whose value may differ in the real run.
+
+        These are the variables that a task sets, and those that depend on group membership.
+        """
         later = set_at_run_time(self.index)
         return {
             name: UNKNOWN
@@ -201,7 +208,10 @@ class Templates:
 
 
 def _unquoted(entry: Entry) -> Entry:
-    """Strip the quotes that kubeadm puts around flags such as --bind-address=::, which hosts.json keeps."""
+    """Strip the YAML quotes from a static pod's flag.
+
+    kubeadm quotes flags such as --bind-address=::, and the entries stored in .k8n/hosts.json include the quotes.
+    """
     flag = re.fullmatch(r"spec\.containers\.command\.([\"'])(--.+)", entry[0])
     return (flag[2], entry[1].removesuffix(flag[1])) if flag else entry
 

@@ -88,7 +88,8 @@ class Renderer:
         for task in (each for each in tasks if id(each) not in self._rendered):
             try:
                 self._rendered[id(task)] = [*self._task(task)] if self.may_run(task) else []
-            # A value of the wrong type can fail anywhere. Preflight and Kubespray report that.
+            # A variable of the wrong type can cause any of these errors. Treat the task as unpredictable, and leave the
+            # error for preflight or Kubespray to report.
             except (_UnpredictableError, RecursionError, *ERRORS):
                 self._rendered[id(task)] = None
         return [self._rendered[id(task)] for task in tasks]
@@ -129,7 +130,8 @@ class Renderer:
             self._facts.pop(name, None)
             if is_certain and not is_loop(task.entry):
                 value = self._facts[name] = self._evaluate(task.entry["set_fact"][name], values)
-                # From ansible-core 2.19 on, a template that looks like a dictionary stays a string.
+                # Parse a manifest that was rendered to a string. From ansible-core 2.19 on, Ansible no longer converts
+                # such a result to a dictionary.
                 with suppress(SyntaxError, TypeError, ValueError):
                     value = (
                         ast.literal_eval(value)
@@ -207,7 +209,8 @@ class Renderer:
             failing = [
                 name for name in names if values.raw(name) is not None and values.get(name) is None
             ]
-            # An undefined required variable may have been removed together with the variable that enabled this task.
+            # Also use the placeholder for required variables that are undefined. The user may have removed them
+            # together with the variable that enabled this task.
             failing += [
                 name
                 for name in _REQUIRED.findall(text)

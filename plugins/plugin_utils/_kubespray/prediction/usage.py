@@ -58,7 +58,8 @@ def unused(
 ) -> Unused | None:
     """Return why the variable has no effect, or None if it may have one.
 
-    `hosts` come from prepared(). A task that a variable in `changed` disables still counts as a reader.
+    `hosts` has each host's variables, from prepared(). A task that is skipped only because of a variable in `changed`
+    still counts as reading the variable.
     """
     index, names = roles.index, roles.derived({name})
     advice = _ALTERNATIVES.get(name, "Remove it.")
@@ -105,7 +106,7 @@ def among(
         name
         for name, value in given.items()
         if name in doubtful and value not in (doubtful[name], *NOTHING) and not is_own(name, given)
-        # Offline setups point all repositories at the mirror, whether an image uses them or not.
+        # Do not report *_image_repo: air-gapped setups point all of them at their mirror, even the unused ones.
         if not name.startswith(OURS)
         and not name.endswith("_image_repo")
         and name not in words_of_templates(given)
@@ -124,7 +125,10 @@ def among(
 
 
 def _doubtful(roles: Roles) -> dict[str, Any]:
-    """Return the defaults that may be unused: nothing reads them, or only some of a task's alternative templates."""
+    """Return the role defaults that may have no effect, with their values.
+
+    Either nothing reads them, or they appear in only some of the templates from which a task chooses one.
+    """
     index = roles.index
     files = {
         *index.files("tasks", "handlers", "templates", "meta"),
@@ -145,7 +149,10 @@ def _doubtful(roles: Roles) -> dict[str, Any]:
 def _other_template(
     roles: Roles, task: Task, names: set[str], values: Values, decided: Conditions
 ) -> str | None:
-    """Return the template that reads `names`, if the task selects a different one and does not read them itself."""
+    """Return the name of a template that reads `names` but that the task does not choose with these `values`.
+
+    Return None if the chosen template or the task itself reads them, or if the choice is unknown.
+    """
     options = task.entry.get("template")
     if (
         not isinstance(options, Mapping)

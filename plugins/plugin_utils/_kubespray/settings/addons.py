@@ -19,7 +19,8 @@ from ..collection import unreadable
 from . import files
 from .values import Values
 
-# Maps an add-on's enable variable to the role whose manifests reference such images.
+# Maps the variable that enables an add-on to its role, for add-ons whose manifests use images that are not in
+# Kubespray's `downloads`.
 ROLES = {
     "local_path_provisioner_enabled": "kubernetes-apps/external_provisioner/local_path_provisioner",
     "node_feature_discovery_enabled": "kubernetes-apps/node_feature_discovery",
@@ -33,8 +34,8 @@ ROLES = {
 }
 IMAGE_LINE = re.compile(r"^[ -]*image: *(\S.*?) *$", re.MULTILINE)
 _BY_TAG = {"image": {"useDigest": False}}
-# Pull Cilium's images by tag. The chart's digests are for multi-architecture indexes, and for the chart's own tags
-# instead of Kubespray's.
+# Helm values that make Cilium pull its images by tag. The chart's default digests do not fit: they refer to
+# multi-architecture indexes, and to the chart's image versions instead of Kubespray's.
 CILIUM_BY_TAG = {
     **_BY_TAG,
     **dict.fromkeys(("operator", "envoy", "certgen"), _BY_TAG),
@@ -80,7 +81,10 @@ def cilium_uses_digests(values: Values) -> bool:
 
 
 def archives(values: Values) -> dict[str, dict[str, Any]]:
-    """Return the `downloads` entries that a role fetches as files by itself, each with the keys it overrides."""
+    """Return the `downloads` entries that a role fetches as archives even if they are not enabled as files.
+
+    Each name maps to the keys to override in its entry, such as {"file": True}.
+    """
     found: dict[str, dict[str, Any]] = {}
     on = {"file": True, "container": False, "groups": ["kube_control_plane"]}
     if (

@@ -25,7 +25,8 @@ def read(root: Path, values: Values) -> dict[str, Any]:
     balancer = given if isinstance(given, Mapping) else {}
     address = _host(balancer.get("address"))
     name = _host(values.text("apiserver_loadbalancer_domain_name")) if balancer else None
-    # Up to 2.28, Kubespray adds the name to /etc/hosts. Later releases do not, despite their documentation.
+    # Up to v2.28, Kubespray maps the load balancer's name to its address in /etc/hosts, so the name need not be in DNS.
+    # Later releases do not, despite their documentation.
     if address and (root / "roles/kubernetes/preinstall/tasks/0090-etchosts.yml").is_file():
         name = address
     port = str(balancer.get("port") or values.number("kube_apiserver_port"))

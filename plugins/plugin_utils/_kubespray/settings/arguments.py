@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The feature gates, flags and admission plugins that Kubespray passes to each component unchecked."""
+"""List the feature gates, flags and admission plugins that Kubespray passes to Kubernetes without validation."""
 
 from __future__ import annotations
 

@@ -38,10 +38,11 @@ class AsText(NamedTuple):
 def find(
     given: Mapping[str, Any], kubespray: Path, directory: Path | None, *, strict: bool
 ) -> list[AsText]:
-    """Return the string booleans in `given`, the variables from the inventory and the command line.
+    """Return the variables in `given` (from the inventory and command line) that are booleans written as strings.
 
-    `directory` is the inventory directory. `strict` is true if this Ansible rejects non-boolean conditions; otherwise a
-    string that means true is harmless. Raises OSError that names an unreadable Kubespray file.
+    `directory` is the inventory directory. `strict` is true if this Ansible rejects non-boolean conditions. If it does
+    not, the string "true" works as intended and is not reported. Raises OSError that names an unreadable Kubespray
+    file.
     """
     texts = {
         name: str(value)
@@ -49,7 +50,7 @@ def find(
         if isinstance(value, str)
         and value.lower() in _MEANT
         and (strict or not _MEANT[value.lower()])
-        # The audit rejects ignore_assert_errors anyway, so passing it as JSON would not help.
+        # Skip ignore_assert_errors: the audit rejects it in any form, so advising a real boolean would not help.
         and name != SWITCH
         and not name.startswith(unread.OURS)
     }

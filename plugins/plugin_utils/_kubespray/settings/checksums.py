@@ -61,7 +61,10 @@ def missing(values: Values) -> list[Missing]:
 def _lookups(
     values: Values, template: object, holder: str = "", depth: int = 0
 ) -> Iterator[tuple[str, str, str]]:
-    """Yield (holder variable, table, version variable) for each checksum lookup that a template depends on."""
+    """Yield (checksum variable, table, version variable) for each checksum lookup behind a template.
+
+    For example, runc_binary_checksum looks up runc_version in the table runc_checksums.
+    """
     if match := _LOOKUP.fullmatch(str(template).strip()):
         yield holder, match[1], match[2]
     elif depth < _MAX_DEPTH:

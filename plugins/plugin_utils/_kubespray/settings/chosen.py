@@ -34,7 +34,8 @@ from .variables import KubesprayVariables
 # Maps host to variable name to digest.
 Digests = Mapping[str, Mapping[str, str]]
 
-# Not tracked here: Ansible's internal variables, and host identity and kube_version, which are compared elsewhere.
+# The variables that are not hashed: Ansible's internal ones, and a host's addresses, its etcd member name and
+# kube_version, whose changes are detected elsewhere.
 _NOT_OURS = frozenset(
     {
         *C.INTERNAL_STATIC_VARS, "vars", "ip", "ip6", "access_ip", "access_ip6", "etcd_member_name", "kube_version",
@@ -46,10 +47,10 @@ _OF_RUNS = re.compile(
     "|force_etcd_cert_refresh|ignore_assert_errors|kubeconfig_localhost|kubectl_localhost|retry_stagger|skip_downloads"
     "|unsafe_show_logs|upgrade_cluster_setup"
 )
-# A template that uses one of these has a different value on each host. hostvars[...].ip and hostvars[...]['ip'] do not
-# match: they are the same on all hosts, and evaluating them per host would take quadratic time.
+# Matches the variables that give a template a different value on each host. It does not match hostvars[...].ip or
+# hostvars[...]['ip']: those are the same on all hosts, and evaluating them per host would take quadratic time.
 _EACH_OWN = re.compile(r"""(?<![\w.'"])(?:inventory_hostname|ansible_\w+|(?:access_)?ip6?)\b""")
-# These filters return their items in a different order in each run.
+# Matches the set filters. Their items come in a different order in each run, so the result is sorted before hashing.
 _SETS = re.compile(r"\|\s*(?:ansible\.builtin\.)?(?:union|intersect|(?:symmetric_)?difference)\b")
 # Matches the key of `key=value` or `key: value` inside a string, such as a flag or a configuration line.
 _NAMED = re.compile(r"([\w-]+)[\"']?\s*[:=]")
@@ -100,7 +101,10 @@ class Chosen:
             self._found[host] = alike[key]
 
     def _without(self, given: Mapping[str, Any], host: str) -> dict[str, Any]:
-        """Return Kubespray's variables without the user's overrides. Building them for every host would be too slow."""
+        """Return a host's variables with the user's settings reset to Kubespray's defaults.
+
+        This is too slow to do for every host, so it is done for one.
+        """
         values, own = self._variables.of_host(host), _own(given)
         found = {name: values.raw(name) for name in values.names() if name not in own}
         defaults = {name: self._variables.default(name) for name in own}
@@ -116,7 +120,11 @@ class Chosen:
                     yield name, self.digest(value, has_sets and "{{" in show(written, _LONGEST))
 
     def _counts(self, name: str) -> bool:
-        """Return whether this is a Kubespray setting to track. A one-word name could match the source by chance."""
+        """Return whether this is a Kubespray setting to track.
+
+        A name that only appears in Kubespray's source must contain "_", because a single word could appear there by
+        chance.
+        """
         is_read = name in self._known.names or ("_" in name and name in self._known.words)
         return is_read and not _OF_RUNS.fullmatch(name) and name not in self.others
 
@@ -183,8 +191,8 @@ class Chosen:
 def _plain(value: object, is_set: bool) -> object:
     """Normalize a value for hashing: convert scalars to strings, and sort sets.
 
-    Up to ansible-core 2.18, templating turns numbers into strings. False equals unset, because some add-ons that are
-    off by default have no default value.
+    Numbers become strings, because ansible-core up to 2.18 renders them so, and later versions do not. False hashes
+    like an unset variable, because some add-ons that are off by default have no default value.
     """
     if isinstance(value, Mapping):
         return {str(key): _plain(each, is_set) for key, each in value.items()}

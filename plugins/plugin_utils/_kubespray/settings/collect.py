@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Collect everything that the Kubespray configuration implies for the hosts, for kubespray_settings."""
+"""Compute the result of the kubespray_settings action: what Kubespray's configuration implies for the hosts."""
 
 from __future__ import annotations
 
@@ -33,10 +33,11 @@ KEYS = (
     "swap", "memory", "selinux_state", "directories", "container_manager", "etcd", "ports", "downloads", "no_proxy",
     "api_endpoint", "dns", "prerequisites",
 )  # fmt: skip
-# The result if Kubespray is missing or unreadable.
+# The result of kubespray_settings if Kubespray is missing or unreadable: every key is None.
 NOTHING: dict[str, Any] = dict.fromkeys(KEYS)
 
-# Kubespray has no variable for this path: https://kubernetes.io/docs/reference/node/kubelet-files/
+# The kubelet's data directory, for which Kubespray has no variable:
+# https://kubernetes.io/docs/reference/node/kubelet-files/
 _KUBELET = "/var/lib/kubelet"
 _STORAGE = {
     "containerd": "containerd_storage_dir",
@@ -137,11 +138,13 @@ def _at_least(version: str | None, wanted: tuple[int, int]) -> bool | None:
 
 
 def _fails_cgroup_v1(values: Values, version: str | None) -> bool | None:
-    # Kubespray does not pass kubelet_fail_cgroup_v1 to older kubelets.
+    # A kubelet older than _REFUSES_CGROUP_V1 always accepts cgroup v1, because Kubespray does not pass it
+    # kubelet_fail_cgroup_v1.
     refuses = _at_least(version, _REFUSES_CGROUP_V1)
     if not refuses:
         return refuses
-    # The extra args follow Kubespray's own keys in the kubelet configuration, and the last key wins.
+    # kubelet_config_extra_args takes precedence: it is written last in the kubelet configuration, and the last
+    # duplicate key wins.
     extra = values.get("kubelet_config_extra_args")
     if isinstance(extra, Mapping) and "failCgroupV1" in extra:
         return values.truth(extra["failCgroupV1"]) is not False

@@ -21,7 +21,8 @@ from .unread import words_of_templates
 _MAX_LENGTH = 2000
 # A template that uses one of these names can read arbitrary data.
 _INDIRECT = frozenset({"lookup", "query", "q", "vars", "hostvars", "unvault"})
-# Broader than secrets.in_name(): a false match only hides a value.
+# Matches text that may be sensitive. It is broader than secrets.in_name(), because a false match here only hides a
+# value.
 _SENSITIVE = re.compile(
     r"(?<!_in_ssl_)key(?!cloak)|psk|bgppeers|webhook\w*_url|"
     r"auth(?:\b|_?[\"=:])|authorization\b(?!-)|bearer |basic |-----BEGIN|\w:\S+@",
@@ -67,7 +68,8 @@ def value(chosen: Chosen, host: str, name: str, default: bool = False) -> str | 
     if directory := chosen.values(host).raw("inventory_dir"):
         # Replace the absolute path, so that the text is the same in every clone.
         text = text.replace(f"{directory}/", "{{ inventory_dir }}/")
-    # The exact string "secrets" is the Kubernetes resource name, not a sign of a secret.
+    # Search the variable names and the value for signs of a secret. Leave out the quoted string "secrets", which is
+    # just the name of the Kubernetes resource.
     words = " ".join(
         [name, *(each for each in used if used[each] is not None), text.replace('"secrets"', "")]
     )

@@ -34,7 +34,7 @@ def read(root: Path, values: Values, extra_vars: Collection[str]) -> dict[str, A
     return {
         "mode": mode,
         "resolv_conf": None if forced is None else str(forced),
-        # Loaded with include_vars, which overrides the inventory.
+        # Kubespray's kube_resolv_conf for each OS. It loads these with include_vars, so they override the inventory.
         "resolv_conf_by_os": [
             [path.stem, str(found)]
             for path in sorted(root.glob("roles/kubernetes/node/vars/*.yml"))
@@ -43,7 +43,7 @@ def read(root: Path, values: Values, extra_vars: Collection[str]) -> dict[str, A
         "manages_host": mode != "none" and values.text("resolvconf_mode") == "host_resolvconf",
         "keeps_host_servers": not values.flag("disable_host_nameservers"),
         "disables_stub": bool(values.flag("systemd_resolved_disable_stub_listener")),
-        # Kubespray flattens them for /etc/resolv.conf, so a single address works too.
+        # Accept a single address as well as a list, because Kubespray flattens these variables for /etc/resolv.conf.
         "nameservers": [
             str(each)
             for name in ("nameservers", "cloud_resolver")

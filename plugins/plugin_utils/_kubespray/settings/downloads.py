@@ -134,7 +134,7 @@ def _pulls(
 
 
 def _images(values: Values, pulls: Sequence[_Pull]) -> list[dict[str, Any]]:
-    """Return the images by full name, with the digests that bundle_serve has recorded."""
+    """Return the required images by full name. Those from an offline bundle have the digest listed in k8n_images."""
     bundled, registry = values.get("k8n_images"), values.text("registry_host")
     found = {
         f"{registry}/{name}": {"name": f"{registry}/{name}", "what": KUBEADM, "digest": digest}
@@ -145,7 +145,7 @@ def _images(values: Values, pulls: Sequence[_Pull]) -> list[dict[str, Any]]:
         found.setdefault(image, {"name": image, "digest": None})["what"] = pull.what
         if pull.optional:
             found[image]["optional"] = True
-    # kubeadm's images are also required in a registry that bundle_serve did not populate.
+    # Add kubeadm's control plane images, which k8n_images lists only if the registry was filled from a bundle.
     repository, version = values.text("kubeadm_image_repo"), values.text("kube_version")
     if images.registry(repository) and version and not values.flag("skip_downloads"):
         for name in KUBEADM_IMAGES:
@@ -189,7 +189,7 @@ def wrong(values: Values) -> dict[str, str]:
     values = values.resolved()
     for name, download in _enabled(values):
         url = values.evaluate(download.get("url")) if values.truth(download.get("file")) else None
-        # Ansible's get_url fetches ftp:// and file:// as well.
+        # Accept any URL scheme, because Ansible's get_url also fetches ftp:// and file://.
         if isinstance(url, str) and url.strip() and not _parts(url):
             found[_variable(download.get("url")) or f"downloads.{name}.url"] = images.shown(url)
     return found

@@ -71,7 +71,7 @@ class Runtime:
         entries = {str(each.get("prefix")): each for each in _mappings(self._listed)}
         entry = entries.get(image.registry) or entries.get("_default") or {}
         for mirror in _mappings(entry.get("mirrors")):
-            # Without the `resolve` capability, a mirror cannot resolve a tag on its own.
+            # Skip a mirror without the `resolve` capability, because containerd cannot look up a tag there.
             if "resolve" not in str(mirror.get("capabilities", "resolve")).lower():
                 continue
             url = _api(mirror.get("host"), bool(self._values.truth(mirror.get("override_path"))))
@@ -83,12 +83,14 @@ class Runtime:
             endpoint = {"url": url, "verify": not self._values.truth(mirror.get("skip_verify"))}
             endpoint.update({key: value for key, value in optional.items() if value})
             yield endpoint
-            # Kubespray always writes skip_verify, which makes containerd try TLS too.
+            # containerd also tries HTTPS for an http:// mirror if its configuration has the key skip_verify, which
+            # Kubespray always writes.
             if url.startswith("http:") and ":80/" not in url:
                 yield {**endpoint, "url": url.replace("http:", "https:", 1)}
         if entry.get("server"):
             yield {"url": _api(entry["server"]), "verify": True}
-        # For _default Kubespray writes server = "https://_default", which leaves no fallback.
+        # Fall back to the image's own registry, except for a _default entry without `server`: there Kubespray writes
+        # server = "https://_default", which does not work.
         elif entry.get("prefix") != "_default" or "server" in entry:
             yield from self._direct(image.registry)
 

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Compare the current settings, including secrets, with the recorded ones, and build the next record."""
+"""Compare the user's Kubespray variables, including secrets, with those stored in .k8n/settings.json.
+
+This module also builds the new content of that file.
+"""
 
 from __future__ import annotations
 
@@ -23,12 +26,15 @@ from .recorded import STATE, Recorded
 
 _LONGEST = 10**6
 _KEYED = "hmac:"
-# In place of the digest of a secret that cannot be decrypted, or for which there is no key.
+# The placeholder stored instead of a secret's HMAC, if the secret cannot be decrypted or there is no HMAC key.
 _UNKNOWN = f"{_KEYED}unknown"
 
 
 class History:
-    """Extends the digests of Chosen with HMACs of secrets. The key is not in git, so secrets cannot be guessed."""
+    """The digests of the user's variables, now and as last deployed. Secrets get an HMAC instead of a plain hash.
+
+    The HMAC key is not in git, so a secret cannot be guessed from the committed file.
+    """
 
     def __init__(self, chosen: Chosen, recorded: Recorded | None, key: bytes | None) -> None:
         self.root, self.values, self.own = chosen.root, chosen.values, chosen.own
@@ -63,7 +69,10 @@ class History:
         return hmac.new(self._key or b"", text.encode(), "sha256").hexdigest()[:32]
 
     def _keyed(self, host: str, raw: object) -> str:
-        """Return the HMAC of the unrendered value and the variables it uses. Rendering could generate a password."""
+        """Return the HMAC of an unrendered value and of the variables that it uses.
+
+        The value is not rendered, because a password lookup in it would generate a password.
+        """
         own = self._chosen.own(host)
         parts = [
             raw,
@@ -87,7 +96,8 @@ class History:
             for name in {**was, **now} if host in before else ():
                 old, new = was.get(name, ""), now.get(name, "")
                 keyed = [each for each in (old, new) if each.startswith(_KEYED)]
-                # Chosen.changed compares the variables that were recorded with a plain digest.
+                # Skip non-secret variables, which Chosen.changed() compares, including those that were not secret when
+                # last recorded.
                 if not keyed or (old and old not in keyed):
                     continue
                 default = self._chosen.default(name)
@@ -148,7 +158,10 @@ class History:
         return f"{old} -> {new if source else _as_default(new)} ({origin})"
 
     def old_value(self, name: str, host: str) -> str | None:
-        """Return the recorded value as JSON. Format version 1 has only digests, from which `true` can be recognized."""
+        """Return the variable's last deployed value as JSON, or None if it was not stored.
+
+        Version 1 of settings.json stored only digests; there, only the value `true` is recognized, by its digest.
+        """
         digest = self.recorded.hosts[host].get(name, "")
         return self.recorded.values.get(name, {}).get(
             digest, "true" if digest == self._chosen.digest(True) else None

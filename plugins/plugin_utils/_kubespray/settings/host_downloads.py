@@ -19,8 +19,8 @@ from .downloads import KUBEADM_IMAGES
 from .endpoints import Runtime
 from .values import Values
 
-# If one of these is set, the download role is disabled, does more than download to the host, or runs again after a
-# reboot.
+# If one of these variables is set, the files on a host do not show whether Kubespray's download role can be skipped:
+# the role is disabled, does more than download to the host, or runs again after a reboot.
 _OVERRIDES = (
     "skip_downloads",
     "download_always_pull",
@@ -32,7 +32,7 @@ _CHECKSUM = re.compile(r"sha(?:256|384|512):[0-9a-f]+")
 
 
 class UnverifiableError(Exception):
-    """A probe cannot prove that the download role can be skipped."""
+    """Inspecting a host's files and images cannot prove that Kubespray's download role can be skipped."""
 
 
 def expected(values: Values, urls: dict[str, Any] | None = None) -> dict[str, Any]:
@@ -80,7 +80,7 @@ def sources(
     values: Values, urls: Mapping[str, str], images: Iterable[str] = ()
 ) -> dict[str, Any] | None:
     """Return the URLs and registry settings that a host needs to download by itself, or None if it cannot."""
-    # A proxy rules this out, because network_facts computes no_proxy only during the run.
+    # With a proxy, leave the downloads to Kubespray: the no_proxy value that they need is computed only during its run.
     if (
         values.text("http_proxy")
         or values.text("https_proxy")
@@ -131,7 +131,7 @@ def cached_images(values: Values) -> dict[str, Any]:
 
 
 def _kubeadm_images(values: Values, groups: set[str]) -> list[str]:
-    """Workers need only kube-proxy, and scale.yml pulls no others there."""
+    """Return the kubeadm images that a host needs: all on a control plane host, only kube-proxy on a worker."""
     if values.flag("skip_kubeadm_images") or "k8s_cluster" not in groups:
         return []
     names = KUBEADM_IMAGES if "kube_control_plane" in groups else ("kube-proxy",)

@@ -20,7 +20,7 @@ from .values import Values
 # The registry of an image name that has no registry part.
 _DEFAULT_REGISTRY = "docker.io"
 _PREFIX = re.compile(
-    # host[:port], in brackets where it is an IPv6 address
+    # host[:port], with an IPv6 address in brackets
     r"(?:[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?|\[[0-9A-Fa-f:.]+\])(?::[0-9]+)?"
     # the path after the host, or the rest of a Docker Hub name
     r"(?:/[a-z0-9]+(?:(?:\.|_{1,2}|-+)[a-z0-9]+)*)*"
@@ -53,7 +53,7 @@ def registry(image: Any) -> str | None:
         return None
     first, slash, _path = name.partition("/")
     is_host = first == "localhost" or "." in first or ":" in first
-    # A variable may hold the registry alone.
+    # A name without a slash is taken as the registry, because a variable such as registry_host holds nothing else.
     return first if is_host or not slash else _DEFAULT_REGISTRY
 
 

@@ -29,7 +29,8 @@ def read(
     for module in _loaded(root, values):
         modules.setdefault(module["name"], module)
     if encapsulation:
-        # Kubespray does not load this module, but the network plugin needs it. It is named after the encapsulation.
+        # The network plugin needs the kernel module named after its encapsulation, such as vxlan, although Kubespray
+        # does not load it.
         why = f"{plugin} encapsulates packets with {encapsulation}"
         modules.setdefault(encapsulation, {"name": encapsulation, "why": why, "required": True})
     return {
@@ -56,7 +57,7 @@ def _sysctls(root: Path, values: Values) -> Iterator[dict[str, Any]]:
                 own = values if item is None else values.beside({"item": item})
                 key, value = own.evaluate(given.get("name")), own.evaluate(given.get("value"))
                 if key and value is not None:
-                    # The sysctl module writes a boolean as 0 or 1.
+                    # Convert a boolean to 0 or 1, as Ansible's sysctl module does.
                     flag = own.truth(value)
                     text = str(value if flag is None else int(flag)).strip()
                     yield {"key": str(key), "value": text, "certain": holds is True}

@@ -131,7 +131,8 @@ def _local_proxy(root: Path, values: Values) -> Iterator[dict[str, Any]]:
         proxy = _PROXIES.get(str(task.get("import_tasks") or task.get("include_tasks")))
         when = task.get("when")
         if proxy and values.of_groups(NODES, CLUSTER).holds(when):
-            # Control plane hosts usually run no proxy, because the API server itself uses the port there.
+            # Exclude the control plane hosts unless the task's condition holds there too. They usually run no proxy,
+            # because the API server itself uses the port.
             too = values.of_groups(CONTROL_PLANE, NODES, CLUSTER).holds(when)
             not_on = None if too else CONTROL_PLANE
             yield _port(

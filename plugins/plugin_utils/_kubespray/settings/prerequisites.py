@@ -30,8 +30,8 @@ _OF_KUBE_VIP = {
     "kube_vip_services_interface": "kube_vip_services_enabled",
     "kube_vip_bgp_sourceif": "kube_vip_bgp_enabled",
 }
-# Kubespray reads these variables per host. The other prerequisites go into one manifest, with the value of the first
-# control plane host.
+# The variables that Kubespray reads separately for each host. The other variables in this module end up in a
+# cluster-wide manifest, so only the first control plane host's value counts.
 PER_HOST = (
     *_OF_KUBE_VIP,
     "macvlan_interface",
@@ -89,7 +89,8 @@ def _entry(kind: str, variable: str, value: str | None, on: str = _CLUSTER) -> d
 
 def _named(values: Values, kind: str, name: str, on: str = _CLUSTER) -> Iterator[dict[str, Any]]:
     if name in PER_HOST:
-        # Report only the default, because the first host's value does not apply to the other hosts.
+        # `values` belongs to the first control plane host, and other hosts may set this variable differently. So give
+        # only its default here.
         yield _entry(kind, name, "eth0" if name == "macvlan_interface" else "", on)
     elif values.raw(name):
         yield _entry(kind, name, None if values.get(name) is None else values.text(name) or "", on)
@@ -108,12 +109,12 @@ def _network_plugin(values: Values) -> Iterator[dict[str, Any]]:
         yield from _named(values, "reserved", "kube_ovn_node_switch_cidr")
     if plugin == "cilium":
         yield from _named(values, "reserved", "cilium_pool_cidr")
-        # https://docs.cilium.io/en/stable/operations/system_requirements/
+        # Cilium's minimum kernel: https://docs.cilium.io/en/stable/operations/system_requirements/
         recent = version(values.text("cilium_version")) >= (1, 18)
         yield _entry("kernel", "cilium_version", "5.10" if recent else "5.4")
         if values.flag("cilium_auto_direct_node_routes"):
             yield _entry("on_link", "cilium_auto_direct_node_routes", first)
-    # https://github.com/projectcalico/calico/issues/11352
+    # Calico 3.31 and later need an x86-64-v2 CPU: https://github.com/projectcalico/calico/issues/11352
     if plugin == "calico" and version(values.text("calico_version")) >= (3, 31):
         yield _entry("cpu", "calico_version", "x86-64-v2")
     if plugin == "calico" and values.flag("calico_bpf_enabled"):
@@ -126,7 +127,7 @@ def _control_plane(values: Values) -> Iterator[dict[str, Any]]:
         values.raw("kube_oidc_ca_cert")
         or values.flag("kube_apiserver_use_authentication_config_file")
     ):
-        # kubeadm creates the cluster's own CA during the run.
+        # The OIDC CA file must already exist, unless it is the cluster's own CA, which kubeadm creates during the run.
         created = f"{values.text('kube_cert_dir')}/ca.crt"
         if values.text("kube_oidc_ca_file") != created:
             yield from _named(values, "file", "kube_oidc_ca_file", _CONTROL_PLANE)
@@ -142,7 +143,8 @@ def _control_plane(values: Values) -> Iterator[dict[str, Any]]:
 
 
 def _software(values: Values) -> Iterator[dict[str, Any]]:
-    # docs/operations/kernel-requirements.md; kubeadm 1.35 lists 5.4 as its oldest.
+    # The minimum kernel is 4.19 according to Kubespray's docs/operations/kernel-requirements.md, and 5.4 from kubeadm
+    # 1.35 on.
     recent = version(values.text("kube_version")) >= (1, 35)
     yield _entry("kernel", "kube_version", "5.4" if recent else "4.19")
     if values.text("container_manager") == "containerd" and version(

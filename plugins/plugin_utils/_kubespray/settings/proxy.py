@@ -20,7 +20,8 @@ from ..._inventory import groups as _groups
 from . import files
 from .values import Values
 
-# The facts that hold the template. Releases up to 2.30 derive no_proxy from no_proxy_prepare.
+# The facts whose set_fact task holds the no_proxy template. Kubespray up to v2.30 sets no_proxy_prepare, and derives
+# no_proxy from it.
 _FACTS = ("no_proxy_prepare", "no_proxy")
 
 
@@ -75,7 +76,7 @@ def _host(name: str, hostvars: Mapping[str, Any], values: Values) -> dict[str, s
 
 
 def _value(variables: Mapping[str, Any], name: str) -> Any:
-    # A variable that depends on facts cannot be evaluated until they are gathered.
+    # Return None if the variable depends on facts, which have not been gathered yet.
     with contextlib.suppress(*ERRORS):
         return variables.get(name)
     return None

@@ -18,7 +18,7 @@ from .values import Values
 
 _OFFLINE_VARIABLES = ("files_repo", "registry_host")
 _OF_DOWNLOADS = re.compile(r"\w+_(?:url|image_repo)")
-# Also matches credentials, because a file's path in the bundle does not contain them.
+# Matches the scheme and any credentials of a URL. What follows them is the file's path in the bundle.
 _FILES = re.compile(r"https?://(?:[^/@]*@)?(?=\w)")
 _BEGIN = re.compile(r"\{\{\s*(\w+)\s*\}\}")
 _REGISTRY = re.compile(r"[\w.-]+(?::[0-9]+)?(?=/|$)")
@@ -57,7 +57,8 @@ def offline_overrides(values: Values, root: Path) -> dict[str, str]:
         text = str(values.raw(name))
         begin = _BEGIN.match(text)
         if begin and role_default_text(root, begin[1]) is None:
-            # Expand a leading user-defined variable here, because it gets no override of its own.
+            # The value starts with one of the user's own variables, which is not overridden. Substitute that variable,
+            # so that the public address in it can be replaced here.
             text = (values.text(begin[1]) or "") + text[begin.end() :]
         pattern, place = (
             (_FILES, "{{ files_repo }}/")

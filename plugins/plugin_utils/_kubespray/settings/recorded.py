@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The Kubespray variables that were deployed, in .k8n/settings.json, and the local key for their secrets."""
+"""Store the deployed Kubespray variables in .k8n/settings.json, and the local HMAC key for the secret ones."""
 
 from __future__ import annotations
 

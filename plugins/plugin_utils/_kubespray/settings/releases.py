@@ -14,7 +14,7 @@ from pathlib import Path
 
 _SECTION = re.compile(r"^## Supported Linux Distributions\n(.*?)^#", re.MULTILINE | re.DOTALL)
 _ROW = re.compile(r"^- \*\*(.+?)\*\* \[?([\w., ]+)", re.MULTILINE)
-# From the README's names to ID in /etc/os-release.
+# Maps a distribution's name in Kubespray's README to its ID in /etc/os-release.
 _IDS = {
     "Alma Linux": "almalinux",
     "CentOS": "centos",

@@ -7,8 +7,9 @@
 
 """Drop from kubeadm's ConfigMaps the feature gates, flags and admission plugins that are no longer configured.
 
-kubeadm starts the new version with the stored configuration, and Kubespray uploads the inventory's only afterwards.
-So an entry that the new version rejects would stop the API server, even after the user has removed it.
+In an upgrade, kubeadm starts the new version with the configuration in those ConfigMaps, and Kubespray updates them
+from the inventory only afterwards. So an entry that the new version rejects would stop the API server, even after the
+user has removed it from the inventory.
 """
 
 from __future__ import annotations
@@ -49,7 +50,10 @@ def template_flags(root: Path) -> set[str]:
 
 
 def unknown(values: Values) -> list[str]:
-    """Return the variables that cannot be evaluated yet. Their entries must not be mistaken for removed ones."""
+    """Return the gate, flag and plugin variables that cannot be evaluated before the run.
+
+    Pruning with one of them would treat all of its entries as removed by the user.
+    """
     names = sorted({*VARIABLES, "kubeadm_feature_gates"} - {FLAGS["kubelet"]})
     return [
         name

@@ -25,7 +25,8 @@ from ..assertions.names import strings
 _PRODUCTS = (
     "calico_", "cilium_", "containerd_", "coredns_", "crio_", "docker_", "etcd_", "flannel_", "kube_", "kubeadm_",
     "kubelet_", "metallb_", "multus_", "nodelocaldns_",
-    # Components and variables last seen in 2.30 or earlier. Without a warning, their absence is noticed late.
+    # Components and variables that exist only in Kubespray v2.30 or earlier. They are listed so that a user who still
+    # sets one gets a warning, instead of noticing later that the component is missing.
     "agent_report_interval", "cephfs_provisioner_", "dashboard_", "deploy_netchecker", "ingress_nginx_",
     "ingress_publish_status_address", "krew_", "netcheck_", "netchecker_", "rbd_provisioner_", "weave_",
 )  # fmt: skip
@@ -61,7 +62,8 @@ def find(
     strange = [
         name
         for name in given
-        # Test against the words in the source: the sample inventory still lists variables that no role reads.
+        # Check the words in Kubespray's roles, not its list of variable names, which includes sample variables that no
+        # role reads.
         if name not in kubespray.words and not name.startswith(OURS) and _WORD.fullmatch(name)
     ]
     if not strange:
@@ -73,7 +75,8 @@ def find(
         if name not in used
         and not is_own(name, given)
         and (meant := _meant(name, kubespray.names)) is not None
-        # An empty or false value asks for nothing, so ignoring it is harmless. Kubespray's sample has such a variable.
+        # Unless it looks like a typo, skip a variable that is empty or false: it enables nothing, and Kubespray's own
+        # sample has one.
         and (meant or given[name] not in NOTHING)
     }
     where = places(directory, found)

@@ -24,7 +24,7 @@ from ..._text.outside import is_vaulted, is_word
 from ..assertions.judge import truth
 from ..assertions.names import closure
 
-# Many download URLs and checksums refer to these. Later ones refer to earlier ones.
+# The variables that many download URLs and checksums refer to, in dependency order. resolved() evaluates them once.
 _COMMON = (
     "host_architecture",
     "image_arch",
@@ -57,7 +57,10 @@ class Values:
         return self.beside({"ansible_architecture": machine, "ansible_facts": facts})
 
     def resolved(self) -> Values:
-        """Return a copy with the _COMMON variables evaluated once, for speed. Call on() before this, not after."""
+        """Return a copy with the _COMMON variables evaluated once, for speed.
+
+        That fixes the CPU architecture, so call on() before this method, not after.
+        """
         values = self
         for name in _COMMON:
             value = values.get(name)

@@ -27,7 +27,8 @@ from ..._inventory.groups import CLUSTER_GROUPS
 from ..collection import damaged
 from .values import Values
 
-# Later roles override earlier ones, as in a play. The shared defaults come first, so a role's own defaults win.
+# The roles whose variables are loaded. Later ones override earlier ones, so a role's own defaults win over the shared
+# defaults, which come first.
 _ROLES = (
     "kubespray[_-]defaults",
     "etcd",
