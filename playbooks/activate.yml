@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Finishes an apply step that changes settings. Does nothing unless k8n_step_settings is set.
+# Runs after Kubespray when apply changes settings: removes leftovers of the old settings, and restarts the affected
+# components. Does nothing unless apply passes k8n_step_settings.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
@@ -28,7 +29,8 @@
 
     - name: Restart the components, one host at a time
       ansible.builtin.include_tasks: tasks/restart.yml
-      # Looping over the host's own name serializes the hosts: Ansible runs one include per distinct item, in turn.
+      # This loop makes the hosts restart one at a time. Ansible runs includes with different loop items one after
+      # another, and each host's only item is its own name.
       loop: ["{{ inventory_hostname }}"]
       when:
         - k8n_step_settings.restart

@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Records a cluster that was created, changed or upgraded manually. Only a state on which the hosts and the inventory
-# agree is recorded, so all of verify runs first.
+# Records in the state files a cluster that was created, changed or upgraded manually. All checks of verify run first,
+# because the state is recorded only if the hosts match the inventory.
 - name: Verify the cluster and record it in the state file
   ansible.builtin.import_playbook: k8n.cluster.verify
   vars:

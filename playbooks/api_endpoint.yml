@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A step of apply that runs before the first control plane host is removed. That host is no longer in the inventory.
+# apply runs this playbook before it removes the former first control plane host, which is already gone from the
+# inventory. It points kubeconfigs and ConfigMaps away from that host's address.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 

@@ -4,7 +4,8 @@
 - name: Check the command line before any host is contacted
   ansible.builtin.import_playbook: k8n.cluster.check_kubespray
 
-# Lock before planning, because another run could invalidate the plan. If no host is reachable, the plan explains why.
+# Lock before planning, because another run could invalidate the plan. If no host can be reached for the lock, continue
+# without it, so that the planning can diagnose the hosts.
 - name: Lock the cluster if it is reachable
   ansible.builtin.import_playbook: k8n.cluster.lock
   vars:
@@ -19,7 +20,8 @@
 - name: Require the cluster lock
   ansible.builtin.import_playbook: k8n.cluster.lock
 
-# Same hosts as the play that plans: all of them get the result, and a failure leaves no host for later plays.
+# This play targets the same hosts as the planning play in plan.yml, so each of them has the registered plan. With
+# localhost included, a failure here leaves no host to run the later plays.
 - name: Apply the plan
   hosts: all:localhost
   gather_facts: false
@@ -27,7 +29,8 @@
   any_errors_fatal: true
   strategy: linear
   vars:
-    # The default if planning was skipped. A play variable, because a host fact would override default().
+    # The value of __k8n_plan if the planning was skipped. It is a play variable rather than a default() filter, because
+    # a play variable outranks any fact of the same name that an untrusted host returns.
     __k8n_plan: {}
   tasks:
     - name: Run the planned steps
@@ -40,7 +43,8 @@
       k8n.cluster.closing_snapshot:
         operation: apply
         force: "{{ k8n_apply_result is changed }}"
-        # Rotate only if no step took a snapshot: the snapshots from before the change must be kept.
+        # Delete old snapshots only if no step of the plan took one. Otherwise the rotation could delete a snapshot from
+        # before the change.
         rotate: "{{ k8n_apply_result is changed and not k8n_apply_result.took_snapshot | default(false) }}"
       run_once: true
 

@@ -9,19 +9,21 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-# A host that cannot be inspected does not stop the play. The checks that need its facts are unknown, never passed.
+# A host that cannot be inspected does not stop the play. The checks that need its facts are reported as unknown, never
+# as passed.
 - name: Collect the inputs of Kubespray's own checks
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   ignore_errors: true
   ignore_unreachable: true
-  # The run_once tasks need the results of all hosts.
+  # Use the linear strategy, because the run_once tasks need the results of all hosts.
   strategy: linear
   tags: [always]
-  # Defaults are play variables, because a host fact would override default().
+  # These defaults are play variables rather than default() filters, because a play variable outranks any fact of the
+  # same name that an untrusted host returns.
   vars:
     _k8n_audited: ""
-    # If preflight ran earlier, as in deploy, its registered result overrides this.
+    # Empty unless preflight ran earlier in this run, as it does in deploy, and registered its result under this name.
     __k8n_preflight: {}
   tasks:
     - name: Gather the facts that Kubespray gathers
@@ -40,7 +42,8 @@
       register: __k8n_commands
       when: inventory_hostname in (__k8n_plan.requests | default({}))
 
-    # The file is chosen at parse time, so that a normal run contains no skipped batch tasks.
+    # A run on one batch of hosts (k8n_batch) saves its results with keep.yml, and a normal run evaluates them. Choosing
+    # the file name, instead of using `when`, avoids skipped tasks in every run.
     - name: Evaluate the host results (k8n.cluster.merge does this for batches)
       ansible.builtin.import_tasks: "tasks/{{ 'keep' if k8n_batch | default(false) | bool else 'decide' }}.yml"
       vars:
@@ -49,7 +52,8 @@
         _k8n_unmeasured: __k8n_plan
         _k8n_started: ""
 
-# Runs on all hosts, because Kubespray's first play does and reads the variable there. Skipped in a batch run.
+# Sets the value for ignore_assert_errors on every inventory host, because Kubespray's first play reads that variable on
+# all of them. Skipped in a run on one batch of hosts.
 - name: Kubespray's own checks stay on, unless every failing one is waived
   hosts: "{{ 'all:!all' if k8n_batch | default(false) | bool else 'all' }}"
   gather_facts: false
@@ -59,7 +63,8 @@
   tasks:
     - name: Decide ignore_assert_errors
       ansible.builtin.set_fact:
-        # Read the decision only from a host of the play above. On any other host, it could be a forged fact.
+        # Read __k8n_decision only from a cluster host, where the previous play registered it. On any other host, a
+        # variable of that name could be a fact that the host forged.
         __k8n_ignore_assert_errors: >-
           {{ (ansible_play_hosts
               | intersect(query('ansible.builtin.inventory_hostnames',

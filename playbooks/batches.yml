@@ -4,7 +4,8 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# Contacts no host. Runs on localhost, so that no host fact can choose where the files are written.
+# Contacts no host. Runs on localhost, so that a fact returned by an untrusted host cannot override the output
+# directory.
 - name: Split the inventory into batches
   hosts: localhost
   gather_facts: false

@@ -23,5 +23,6 @@
         name: k8n.cluster.bundle_serve
       vars:
         bundle_serve_dir: "{{ k8n_bundle | default('') | expanduser | realpath }}"
-        # For the group all: etcd hosts also download, and need not be in k8s_cluster.
+        # Write the mirror settings for the group all, not k8s_cluster: etcd hosts download files too, and need not be
+        # in k8s_cluster.
         bundle_serve_group_vars: "{{ __k8n_inventory.directory }}/group_vars/all/offline_place.yml"

@@ -4,8 +4,9 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# Runs once and contacts no host. It must also work with --limit, and with an inventory that has no cluster. localhost
-# is only a fallback: otherwise it would continue with later plays after all cluster hosts have failed.
+# Runs once and contacts no host. It targets all inventory hosts, so that it also runs with any --limit or without
+# cluster groups. localhost is used only for an empty inventory: if it were always included, it would keep the run going
+# after all cluster hosts have failed.
 - name: Check Kubespray and the command line
   hosts: "{{ groups['all'] | default(['localhost'], true) }}"
   gather_facts: false

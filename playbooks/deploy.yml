@@ -1,13 +1,14 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# At parse time, only an extra variable can define ignore_assert_errors. The audit refuses it before any host is
-# changed, and names the waivers to use on this cluster instead.
+# If the user passed -e ignore_assert_errors (only an extra variable is defined at parse time), run the audit first. It
+# rejects that variable before any host is changed, and lists the waivers for single checks to use instead.
 - name: Check the command line and the installed Kubespray
   ansible.builtin.import_playbook: >-
     {{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.check_kubespray' }}
 
-# Lock before preflight, which binds ports that another run may need. If no host is reachable, preflight explains why.
+# Lock before preflight, whose network test binds ports that a concurrent run may need. If no host can be reached for
+# the lock, continue without it, so that preflight can diagnose the hosts.
 - name: Lock the cluster if it is reachable
   ansible.builtin.import_playbook: k8n.cluster.lock
   tags: [always]

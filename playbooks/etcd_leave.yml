@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A step of apply, which passes k8n_leave. Kubespray can remove an etcd member only by removing its whole host.
+# Removes the etcd member that apply names in k8n_leave. Kubespray is not used, because it can remove a member only by
+# removing its whole host.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
@@ -11,7 +12,8 @@
   become: true
   any_errors_fatal: true
   vars:
-    # The default is a play variable, because a host fact would override default().
+    # The value if apply did not pass k8n_leave. It is a play variable rather than a default() filter, because a play
+    # variable outranks any fact of the same name that an untrusted host returns.
     k8n_leave: {}
   tasks:
     - name: Require the name of the member to remove
@@ -24,7 +26,8 @@
         member: "{{ k8n_leave.member }}"
         bin_dir: "{{ bin_dir | default(omit) }}"
 
-# Runs only if the host stays in the cluster in other roles. Leftover files would prevent it from rejoining etcd.
+# Runs only if the removed member's host stays in the cluster in another role. It deletes etcd's files, which would
+# prevent the host from joining etcd again later.
 - name: Clean up the host of the removed etcd member
   hosts: "{{ (k8n_leave | default({})).host | default('all:!all', true) }}"
   gather_facts: false

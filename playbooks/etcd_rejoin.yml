@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A step of apply, which passes k8n_rejoin: the hosts of the etcd members that have lost their data.
+# Rejoins etcd members that have lost their data. Only apply runs this playbook, and passes their hosts in k8n_rejoin.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
@@ -17,7 +17,8 @@
       kube_config_dir: "{{ kube_config_dir | default('/etc/kubernetes') }}"
       kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
   vars:
-    # The default is a play variable, because a host fact would override default().
+    # The value if apply did not pass k8n_rejoin. It is a play variable rather than a default() filter, because a play
+    # variable outranks any fact of the same name that an untrusted host returns.
     k8n_rejoin: {}
     _k8n_step: "{{ k8n_rejoin }}"
     _k8n_peers: "{{ __k8n_others.results | selectattr('peer_url', 'defined') | map(attribute='peer_url') | list }}"
@@ -37,7 +38,8 @@
       when: hostvars[item].etcd_deployment_type | default('host') == 'kubeadm'
       register: __k8n_others
 
-    # Remove all of them first: etcd accepts no new member while another one is not responding.
+    # Remove all members without data before adding any back: etcd accepts no new member while an existing one is not
+    # responding.
     - name: Remove the members without data from the etcd cluster
       k8n.cluster.etcd_recovery:
         state: left

@@ -18,7 +18,8 @@
       kube_config_dir: "{{ kube_config_dir | default('/etc/kubernetes') }}"
       kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
   vars:
-    # The default is a play variable, because a host fact would override default().
+    # The value if apply did not pass k8n_restore. It is a play variable rather than a default() filter, because a play
+    # variable outranks any fact of the same name that an untrusted host returns.
     k8n_restore: {}
     _k8n_step: "{{ k8n_restore }}"
     _k8n_source: >-
@@ -103,7 +104,8 @@
             read_revision: "{{ not k8n_restore.snapshot and inventory_hostname in k8n_restore.sources }}"
           register: __k8n_stopped
 
-        # Done before the new etcd starts, so that after an interruption the next plan finds only one host with data.
+        # Do this before the restored etcd starts. If the run is interrupted, the next plan then finds data only on the
+        # restore's source host.
         - name: Move the data of the other etcd members aside
           k8n.cluster.etcd_recovery:
             state: empty
@@ -144,8 +146,8 @@
       throttle: 1
       when: inventory_hostname != _k8n_source
 
-# Restart all hosts at once, because none is serving. Otherwise the kubelet may back off for five minutes before it
-# restarts a component that has crashed repeatedly.
+# Restart the control plane on all hosts at once, which is safe because no API server is serving. Without a restart, the
+# kubelet may wait up to five minutes before it starts a crash-looping component again.
 - name: Reconnect the control plane to the restored etcd
   hosts: "{{ (k8n_restore | default({})).heads | default('all:!all', true) }}"
   gather_facts: false
@@ -163,7 +165,7 @@
        if k8n_restore.snapshot | default('') and k8n_restore.heads | default([]) else 'all:!all' }}
   gather_facts: false
   become: true
-  # The pods of a node that is down get new addresses when it starts.
+  # A node that is down can be skipped, because its pods get new addresses when it boots.
   ignore_unreachable: true
   vars:
     k8n_restore: {}

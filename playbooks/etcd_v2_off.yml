@@ -29,7 +29,7 @@
       check_mode: false
       register: __k8n_v2
 
-    # systemd returns only once the member is serving.
+    # No separate wait is needed: systemd reports the restart as done only once the member serves requests.
     - name: Restart the etcd member
       ansible.builtin.systemd_service:
         name: etcd

@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs on this machine with Ansible's own Python, overriding the inventory and the cluster's group_vars/all. Without an
-# inventory, Ansible provides an implicit localhost.
+# Runs on this machine with Ansible's own Python. The play variables override any connection settings from the inventory
+# or group_vars/all. It also works without an inventory, because Ansible provides an implicit localhost.
 - name: Set up the cluster directory
   hosts: localhost
   connection: local

@@ -13,14 +13,15 @@
        else 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr' }}
   gather_facts: false
   become: true
-  # identity_guard decides how to treat a host that cannot be inspected.
+  # Continue if a host cannot be inspected: the identity_guard task below decides whether that must stop the run.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
   tags: [always]
   vars:
     _k8n_core: "{{ (groups['kube_control_plane'] + groups['etcd'] | default([])) | unique }}"
-    # If all control plane and etcd hosts are blank, only the workers show that a cluster exists. Three are enough.
+    # Up to three workers to inspect as well. If all control plane and etcd hosts were reinstalled, only the workers
+    # still show that a cluster exists.
     _k8n_witnesses: >-
       {{ (groups['kube_node'] | default([]) | reject('in', _k8n_core) | list)[:3]
          if _k8n_core | intersect(ansible_play_hosts) else [] }}
@@ -61,7 +62,8 @@
        else 'all:!all' }}
   gather_facts: false
   become: true
-  # Kubespray reports a host that cannot be read. The guard then uses .k8n/settings.json instead.
+  # Ignore a host that cannot be read, because Kubespray reports it when it runs. change_guard then compares with the
+  # settings recorded in .k8n/settings.json instead.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
@@ -82,7 +84,8 @@
       ignore_errors: false
       any_errors_fatal: true
 
-# Same host and tags as the Kubespray task that deletes the namespace, so that Ansible selects both or neither.
+# Uses the same host and tags as the Kubespray task that deletes cert-manager's namespace, so that with any --limit or
+# --tags this guard runs whenever that task does.
 - name: Guard the namespace of cert-manager
   hosts: >-
     {{ 'kube_control_plane[0]'
@@ -107,7 +110,7 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
-  # Kubespray reports an unreachable host.
+  # Ignore an unreachable host here, because Kubespray reports it when it runs.
   ignore_unreachable: true
   strategy: linear
   tags: [container-engine, validate-container-engine]
@@ -129,7 +132,7 @@
        if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] else 'all:!all' }}
   gather_facts: false
   become: true
-  # Kubespray itself reports a host that cannot be reached.
+  # Ignore an unreachable host here, because Kubespray reports it when it runs.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
@@ -141,27 +144,28 @@
         creates: /etc/systemd/system/kubelet.service
         removes: "{{ kube_config_dir | default('/etc/kubernetes') }}/kubelet.env"
 
-# If kubeadm has run before, Kubespray waits for Ready nodes before it installs the network plugin, without which no
-# node becomes Ready. Skip that wait, as in a first run, by setting its retry count to 0.
+# If kubeadm ran in an earlier, interrupted run, Kubespray waits for the nodes to be Ready before it installs the
+# network plugin. They cannot become Ready without that plugin, so skip the wait by setting its retry count to 0.
 - name: Recover from an interrupted control plane installation
   hosts: >-
     {{ 'kube_control_plane' if k8n_playbook | default('cluster') in ['cluster', 'upgrade_cluster'] else 'all:!all' }}
   gather_facts: false
   become: true
-  # Kubespray itself reports a host that cannot be reached.
+  # Ignore an unreachable host here, because Kubespray reports it when it runs.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
   tags: [always]
   vars:
-    # Registered by the guard above.
+    # An empty default. An earlier play of this file registers the kubeadm_state result under this name.
     __k8n_kubeadm: {}
     _k8n_without_network: >-
       {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__k8n_kubeadm.without_network', 'defined')
          | selectattr('__k8n_kubeadm.without_network') | map(attribute='inventory_hostname') | list }}
   tasks:
-    # Kubespray would skip kubeadm init, and fail later when other hosts join. Without --skip-phases, kubeadm reset
-    # would empty /var/lib/etcd of a running Kubespray-managed etcd member.
+    # After an interrupted kubeadm init, Kubespray would skip that command, and fail later when other hosts join. The
+    # suggested kubeadm reset has --skip-phases if Kubespray manages etcd, because it would otherwise empty
+    # /var/lib/etcd of a running member.
     - name: Stop if kubeadm init was interrupted
       k8n.cluster.fail_with_fix:
         msg: >-
@@ -192,7 +196,8 @@
       run_once: true
 
 # With kubeadm-managed etcd, a new worker may download etcd's client certificate from a Secret that expires after two
-# hours. scale.yml renews it on the first control plane host, unless --limit excludes that host.
+# hours. Kubespray's scale.yml renews the Secret from the first control plane host, but not if --limit excludes that
+# host, so this play does it.
 - name: Provide the certificates that new workers download
   hosts: "{{ 'kube_node:kube_control_plane' if k8n_playbook | default('cluster') == 'scale' else 'all:!all' }}"
   gather_facts: false
@@ -220,7 +225,8 @@
       delegate_facts: true
       run_once: true
       changed_when: true
-      # stdout holds the key, and no_log would hide the error too. The next task fails with stderr.
+      # The output contains the certificate key, so this task needs no_log, which would also hide an error. It therefore
+      # never fails, and the next task reports its stderr instead.
       failed_when: false
       no_log: true
       register: __k8n_uploaded
@@ -240,21 +246,22 @@
       run_once: true
       no_log: true
 
-# Kubespray signs etcd certificates on the first etcd host, with two files that it writes only if that host is in the
-# run. A host that was restored, or that has become the first, may lack them.
+# Kubespray signs etcd certificates on the first etcd host, using a script and an OpenSSL configuration that it writes
+# only if that host is part of the run. A host that was restored, or has only recently become the first, may lack them.
 - name: Provide the files that sign etcd certificates
   hosts: >-
     {{ 'etcd:kube_control_plane:kube_node'
        if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] else 'all:!all' }}
   gather_facts: false
   become: true
-  # Kubespray reports a missing file if it needs one.
+  # Ignore failures: if Kubespray needs one of these files and it is missing, Kubespray reports that.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
   tags: [etcd, etcd-secrets]
   vars:
-    # Registered by the first guard.
+    # An empty default. An earlier play of this file registers its results for the hosts outside --limit under this
+    # name.
     __k8n_outside: {}
     _k8n_first: "{{ groups['etcd'] | default([]) | first | default('') }}"
     _k8n_has_ca: >-
@@ -290,7 +297,8 @@
       delegate_facts: true
       run_once: true
 
-# Skip on all hosts or on none: the download role lists the workers' images on a control plane host.
+# Skip Kubespray's download role on all hosts or on none. Workers cannot run it alone, because it gets their list of
+# images from a control plane host.
 - name: Skip the downloads if all hosts have them
   hosts: >-
     {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'
@@ -308,7 +316,8 @@
         fetch: true
       register: __k8n_downloads
 
-    # The download role lists these images on a control plane host, and scale.yml runs on workers.
+    # Provide kubeadm_images for scale.yml. Kubespray's download role computes that list on a control plane host, but
+    # scale.yml runs the role only on workers.
     - name: List the images of kubeadm that new workers get from the download cache
       ansible.builtin.set_fact:
         kubeadm_images: "{{ __k8n_downloads.cached_images }}"
@@ -340,7 +349,8 @@
       k8n.cluster.argument_guard:
         bin_dir: "{{ bin_dir | default(omit) }}"
 
-# Otherwise kubeadm would start the new version with the old arguments.
+# Remove from kubeadm's ConfigMaps the component arguments that the inventory no longer sets. Otherwise kubeadm upgrade
+# would start the new version with them.
 - name: Drop stored arguments that are no longer configured
   hosts: "{{ 'kube_control_plane[0]' if k8n_playbook | default('cluster') == 'upgrade_cluster' else 'all:!all' }}"
   gather_facts: false
@@ -383,8 +393,8 @@
         post_upgrade_hooks: "{{ (post_upgrade_hooks | default([]) + [__k8n_roll.hook]) | unique }}"
         __k8n_upgraded: false
 
-# Resolved at parse time. If Kubespray is unusable, the lookup returns check_kubespray, which has already stopped the
-# run above.
+# The playbook name is resolved at parse time. If Kubespray is missing or unusable, the lookup returns check_kubespray
+# as a placeholder, and an earlier play stops the run with the real error.
 - name: Run Kubespray
   ansible.builtin.import_playbook: >-
     {{ 'parts/kubespray_reset.yml' if k8n_playbook | default('cluster') in ['remove_node', 'reset']

@@ -4,7 +4,7 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-# Includes localhost, so that a refusal leaves no host for later plays.
+# Includes localhost, so that if the lock is refused, localhost fails too and no host is left to run the later plays.
 - name: Lock the cluster
   hosts: all:localhost
   gather_facts: false
@@ -14,7 +14,8 @@
   vars:
     _k8n_lock_required: true
   tasks:
-    # Delegated, to include hosts outside --limit. Sorted, so that competing runs collide on the first host.
+    # Uses delegate_to, so that hosts outside --limit are locked too. The hosts are sorted, so that two competing runs
+    # conflict on the first host instead of each locking some.
     - name: Acquire the lock on the control plane and etcd hosts
       k8n.cluster.cluster_lock:
         state: claimed

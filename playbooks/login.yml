@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The child run of the module first_login.
+# The first_login action runs this playbook in a separate ansible-playbook process, to test SSH access to a new
+# cluster's hosts.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
@@ -9,13 +10,14 @@
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   become: false
-  # first_login reports the failures of all hosts together.
+  # Continue on errors, so that first_login can report the failures of all hosts together.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
   tags: [always]
   vars:
-    # Passed with -e. The default is a play variable, because a host fact would override default().
+    # first_login passes this with -e. The empty default is a play variable rather than a default() filter, because a
+    # play variable outranks any fact of the same name that an untrusted host returns.
     _k8n_answers: ""
   tasks:
     - name: Read the DNS servers

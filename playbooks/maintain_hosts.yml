@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A child run of maintain or an upgrade. The extra variable _k8n_maintain names the hosts of each play that runs.
+# The per-host work of maintain and of upgrades, which run this playbook in a separate ansible-playbook process. They
+# pass the extra variable _k8n_maintain, which lists the hosts for each play. A play without hosts is skipped.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
@@ -78,7 +79,8 @@
       delegate_to: "{{ _k8n_maintain.api_host }}"
       when: _k8n_host.node | length > 0
 
-    # The plan has checked that the container runtime is on hold.
+    # This does not upgrade the container runtime: maintain has already checked that its packages are on hold (apt-mark
+    # hold).
     - name: Update the packages with apt
       ansible.builtin.apt:
         update_cache: true
@@ -135,9 +137,11 @@
         msg: Reboot by k8n.cluster.maintain
         reboot_timeout: "{{ _k8n_host.reboot_timeout }}"
         connect_timeout: 10
-        # A container shares the kernel's boot ID, so also compare the start time of PID 1.
+        # If the host is a container, a restart does not change the kernel's boot ID, so also compare the start time of
+        # PID 1.
         boot_time_command: cat /proc/sys/kernel/random/boot_id && cut -d ' ' -f 22 /proc/1/stat
-      # Guards against a hanging connection. The module can wait for reboot_timeout twice.
+      # A task timeout, in case the connection hangs. It allows twice reboot_timeout, because the reboot module waits
+      # that long for the reboot and again for its test command.
       timeout: "{{ 2 * _k8n_host.reboot_timeout + 120 }}"
 
 - name: Uncordon
@@ -185,12 +189,12 @@
 
     - *report
 
-# Otherwise the other hosts would report on services that are still starting.
+# Wait here, or the health check in the next play would report failures for services that are only still starting.
 - name: Wait for the services to start
   hosts: "{{ _k8n_maintain.settle | default('all:!all', true) }}"
   gather_facts: false
   become: true
-  # This play only waits. The next one probes again, and its results count.
+  # Ignore errors, because this play only waits. The next play probes the hosts again, and those results are evaluated.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
@@ -205,7 +209,8 @@
   hosts: "{{ _k8n_maintain.inspect | default('all:!all', true) }}"
   gather_facts: false
   become: true
-  # The parent run evaluates the results.
+  # Ignore errors, because the run that started this playbook (maintain or an upgrade) evaluates the results, including
+  # failures.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear

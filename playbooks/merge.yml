@@ -16,12 +16,13 @@
 
     - name: Read the batch reports
       k8n.cluster.batch_reports:
-        # Read from localhost, so that no host fact can choose the directory.
+        # Read the variable from localhost, so that a fact returned by an untrusted host cannot override the directory.
         src: "{{ hostvars['localhost'].k8n_batches_dir | default('batches') }}"
       register: __k8n_parts
       run_once: true
 
-    # Copy these out of __k8n_parts: a template that reads any part of it would traverse all host results.
+    # Copy these small values out of __k8n_parts, which also has the results of every host. Templating any part of that
+    # variable would process all of it, which is slow.
     - name: Determine which playbook the batches ran
       ansible.builtin.set_fact:
         __k8n_batches:
@@ -34,8 +35,8 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-# Only one of the next three plays has hosts: the one for the playbook that ran in the batches.
-# This play reports like preflight, from the results that the batches collected.
+# Only one of the next three plays has hosts, depending on whether the batches ran preflight, verify or audit.
+# This play prints the preflight report from the results that the batches collected.
 - name: Merge the batches into one report
   hosts: >-
     {{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr')
@@ -58,7 +59,7 @@
         _k8n_probes: __k8n_parts.probes
         _k8n_started: "{{ hostvars['localhost'].__k8n_batches.started }}"
 
-# Reports like verify, from the results that the batches collected.
+# If the batches ran verify, prints its report from the results that they collected.
 - name: Verify that the cluster matches the inventory
   hosts: >-
     {{ 'all:localhost'
@@ -86,7 +87,8 @@
     - name: Evaluate the host results
       ansible.builtin.import_tasks: tasks/judge.yml
 
-# Decides like audit, from the results that the batches collected. The facts are in the cache that all batches share.
+# If the batches ran audit, evaluates Kubespray's checks from the results that they collected. The hosts' facts come
+# from the fact cache that all batches share.
 - name: Collect the inputs of Kubespray's own checks
   hosts: >-
     {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'

@@ -13,7 +13,8 @@
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   become: true
-  # As in verify, a host that cannot be probed does not stop the play. The plan reports what that host blocks.
+  # A host that cannot be probed does not stop the play. The plan reports which changes are impossible without that
+  # host.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
@@ -45,7 +46,8 @@
   become: false
   strategy: linear
   vars:
-    # apply sets this to true. The default is a play variable, because a host fact would override default().
+    # True if apply imports this playbook. The default is a play variable rather than a default() filter, because a play
+    # variable outranks any fact of the same name that an untrusted host returns.
     k8n_apply: false
     _k8n_cluster: >-
       {{ query('ansible.builtin.inventory_hostnames', 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr') }}
@@ -85,7 +87,8 @@
     - name: Predict the effects of draining the nodes
       k8n.cluster.drain_forecast:
         nodes: "{{ _k8n_drained }}"
-        # Kubespray reads drain_pod_selector only in an upgrade.
+        # Pass the pod selectors only for an upgrade, because Kubespray ignores drain_pod_selector when it removes a
+        # node.
         pod_selectors: >-
           {{ dict(_k8n_selective | zip(_k8n_selective | map('extract', hostvars, 'drain_pod_selector')))
              if __k8n_deployed.upgrade | default(false) else {} }}
@@ -112,7 +115,7 @@
       when:
         - __k8n_deployed.upgrade | default(false)
         - "'kube_control_plane' in group_names"
-      # The plan reports the hosts whose metrics could not be read.
+      # Ignore an unreachable host: the plan reports the hosts whose API server metrics could not be read.
       ignore_unreachable: true
       register: __k8n_apis
 

@@ -4,7 +4,8 @@
 - name: Check the hosts
   ansible.builtin.import_playbook: k8n.cluster.preflight
 
-# Caches the same facts as Kubespray's facts.yml, but skips its checks, which the later run with --limit repeats.
+# Caches the same facts as Kubespray's facts.yml, which a later run with --limit needs for the other hosts. It omits
+# that playbook's checks, because the later run performs them anyway.
 - name: Cache host facts for later runs with --limit
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false

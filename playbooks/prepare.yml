@@ -13,7 +13,8 @@
   tasks:
     - name: Validate the inventory and the host selection
       k8n.cluster.inventory_check:
-        # New workers may have an inventory of their own until they join.
+        # Do not require a control plane group, because new workers may be prepared from a separate inventory before
+        # they join.
         control_plane: false
       run_once: true
 

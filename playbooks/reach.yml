@@ -13,7 +13,7 @@
         '!bastion' if 'bastion' in groups['all'] | default([]) else '!all'] }}
   gather_facts: false
   become: false
-  # A problem with the bastion is reported for each host that cannot be reached.
+  # Ignore errors here. If the bastion does not work, later plays report each host behind it as unreachable.
   ignore_errors: true
   strategy: linear
   tags: [always, preflight, verify]
@@ -23,7 +23,8 @@
         ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"
       when: ansible_ssh_common_args is undefined
 
-    # Tasks are delegated to these hosts: snapshot fetches keys, renew signs certificates, and lock holds the lock.
+    # These hosts need the bastion even outside --limit, because the playbooks snapshot, renew and lock delegate tasks
+    # to them.
     - name: Also use the bastion for control plane and etcd hosts outside --limit
       ansible.builtin.set_fact:
         ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"

@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Kubespray's k8s-certs-renew.sh is not used: it exits silently if all certificates outlast its next scheduled run.
+# Renews the certificates that expire soon. Kubespray's k8s-certs-renew.sh is not used, because it silently does nothing
+# if all certificates stay valid until its timer's next run.
 
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
@@ -27,7 +28,7 @@
   hosts: k8s_cluster:kube_control_plane:kube_node:calico_rr
   gather_facts: false
   become: true
-  # The later plays report unreachable hosts.
+  # Ignore an unreachable host here, because the renewal plays below report it.
   ignore_unreachable: true
   vars:
     _k8n_signer: "{{ groups['kube_control_plane'] | first }}"
@@ -49,10 +50,12 @@
               - --org=system:nodes
               - "--client-name=system:node:{{ __k8n_locked_out.node }}"
           delegate_to: "{{ _k8n_signer }}"
-          # Otherwise any facts in the signer's result would be assigned to the node.
+          # Without this, Ansible would assign any facts returned by the signing control plane host to the node being
+          # repaired.
           delegate_facts: true
           changed_when: false
-          # sshd allows ten sessions on one connection.
+          # All nodes delegate to the same host over one SSH connection, and by default sshd allows only ten sessions on
+          # it.
           throttle: 5
           no_log: true
           register: __k8n_signed
@@ -72,7 +75,8 @@
     - name: Renew the certificates
       ansible.builtin.import_tasks: tasks/renew.yml
 
-    # Kubespray's haproxy on the nodes needs two successful health checks, 15 s apart.
+    # Wait 30 s, because Kubespray's haproxy on the nodes uses a restarted API server again only after two successful
+    # health checks, 15 s apart.
     - name: Wait for the nodes to reconnect before the next API server restarts
       ansible.builtin.wait_for:
         timeout: 30

@@ -4,7 +4,8 @@
 - name: Check the command line and the installed Kubespray
   ansible.builtin.import_playbook: k8n.cluster.check_kubespray
 
-# Runs regardless of --tags. The later plays require its result, so nothing is reset without confirmation.
+# Asks for confirmation, even with --tags. The plays that reset the hosts run only if this play registered a
+# confirmation.
 - name: Confirm the cluster reset
   hosts: all
   gather_facts: false
@@ -28,11 +29,13 @@
   ansible.builtin.import_playbook: k8n.cluster.lock
   tags: [always]
 
-# The snapshot play has a single host, so a failed snapshot stops the run.
+# If the snapshot fails, nothing is reset: its play has a single host, and Ansible ends a run when all hosts of a play
+# fail.
 - name: Take an etcd snapshot if requested
   ansible.builtin.import_playbook: k8n.cluster.snapshot
   when: __k8n_reset.snapshot | default(false)
-  # The default if the confirmation was skipped. A variable, because a host fact would override default().
+  # The value of __k8n_reset if the confirmation was skipped. It is set here rather than with a default() filter,
+  # because this variable outranks any fact of the same name that an untrusted host returns.
   vars:
     __k8n_reset: {}
 
@@ -45,7 +48,8 @@
   ansible.builtin.import_playbook: "{{ lookup('k8n.cluster.kubespray_playbook', 'reset') }}"
   when:
     - __k8n_reset.confirmed | default(false)
-    # The reset of Flannel and kube-router would reinstall the CNI plugins, from a download that a reboot deletes.
+    # Skip Kubespray's network_plugin/cni role. The reset of Flannel and kube-router runs it, and it would reinstall the
+    # CNI plugins from a download that may be gone after a reboot.
     - ansible_role_name | default('') is not search('network_plugin/cni$')
   vars:
     __k8n_reset: {}
@@ -76,7 +80,8 @@
   vars:
     __k8n_reset: {}
   tasks:
-    # Keep the state files if any host failed: it still runs its part of the cluster, and the inventory must match that.
+    # Keep the state files if the reset failed on any host. That host still runs its part of the cluster, so later runs
+    # must still compare the inventory with the recorded state.
     - name: Remove the cluster's state files
       ansible.builtin.file:
         path: "{{ __k8n_reset.directory }}/.k8n/{{ item }}"

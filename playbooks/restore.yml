@@ -72,7 +72,7 @@
       k8n.cluster.closing_snapshot:
         operation: restore
         force: true
-        # The user may still need one of the other snapshots.
+        # Do not delete old snapshots, because the user may still want to restore a different one.
         rotate: false
       run_once: true
 

@@ -1,11 +1,13 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The steps of a recovery. The caller passes k8n_rebuild, with the snapshot and the hosts for each play.
+# The per-host work of a disaster recovery. The playbook that runs this one passes k8n_rebuild, which names the snapshot
+# and the hosts for each play. A play without hosts is skipped.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-# Kubespray refuses --limit unless it has facts of the other hosts, and cached facts expire. No task connects.
+# Kubespray refuses to run with --limit unless it has facts for the excluded hosts, and the cached facts of a dead
+# worker expire. Set the needed facts from the inventory, without connecting to the worker.
 - name: Provide facts for dead workers
   hosts: "{{ (k8n_rebuild | default({})).dead | default('all:!all', true) }}"
   gather_facts: false
@@ -22,7 +24,8 @@
       vars:
         _k8n_address: "{{ ip | default(ansible_host) }}"
 
-# The marker is stored on the host, so that every control node sees it and a reinstallation removes it.
+# Creates a marker file that shows that the host's recovery is unfinished. It is stored on the host, so that every
+# control node sees it, and reinstalling the OS removes it.
 - name: Mark the hosts whose recovery starts
   hosts: "{{ (k8n_rebuild | default({})).begin | default('all:!all', true) }}"
   gather_facts: false
@@ -56,7 +59,8 @@
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
 
-# Kubespray and kubeadm reuse these files, and issue all other certificates from them.
+# Install the original CAs and keys before Kubespray runs. Kubespray and kubeadm reuse existing ones, and issue all
+# other certificates from them.
 - name: Install the CAs and keys
   hosts: "{{ (k8n_rebuild | default({})).seed | default('all:!all', true) }}"
   gather_facts: false
@@ -64,7 +68,8 @@
   any_errors_fatal: true
   strategy: linear
   vars: &directories
-    # The default is a play variable, because a host fact would override default().
+    # The value if k8n_rebuild was not passed. It is a play variable rather than a default() filter, because a play
+    # variable outranks any fact of the same name that an untrusted host returns.
     k8n_rebuild: {}
     _k8n_by_kubeadm: "{{ etcd_deployment_type | default('host') == 'kubeadm' }}"
     _k8n_kubernetes: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
@@ -103,7 +108,7 @@
       diff: false
       when: _k8n_by_kubeadm | bool or 'etcd' in group_names
 
-# A later play starts the surviving members again.
+# Stops etcd, so that the surviving members load the restored certificates when a later play starts them again.
 - name: Load the restored etcd certificates
   hosts: "{{ (k8n_rebuild | default({})).reload | default('all:!all', true) }}"
   gather_facts: false
@@ -176,7 +181,7 @@
       ansible.builtin.systemd_service:
         name: etcd
         state: started
-        # etcd reports that it has started only once it has quorum.
+        # Do not wait for the start: etcd reports to systemd that it has started only once it has quorum.
         no_block: true
 
 - name: Remove the members with unusable data
@@ -217,7 +222,8 @@
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
       when: inventory_hostname == ansible_play_hosts | first
 
-# Kubespray cannot start a blank member while the other members still list it.
+# Kubespray cannot start an etcd member on a reinstalled host while the surviving members still list the old one, so
+# stop them and set their data aside.
 - name: Stop the remaining etcd members and move their data aside
   hosts: "{{ (k8n_rebuild | default({})).empty | default('all:!all', true) }}"
   gather_facts: false
@@ -243,7 +249,7 @@
   any_errors_fatal: true
   strategy: linear
   tasks:
-    # The systemd module fails on a blank host, which has no such unit.
+    # Use systemctl, because the systemd module would fail on a reinstalled host that has no kubelet unit.
     - name: Stop the kubelet if it is installed
       ansible.builtin.command:
         argv: [systemctl, stop, kubelet]  # noqa: command-instead-of-module
@@ -274,13 +280,14 @@
   any_errors_fatal: true
   strategy: linear
   tasks:
-    # The systemd module fails on a blank host, which has no such unit.
+    # Use systemctl, because the systemd module would fail on a reinstalled host that has no kubelet unit.
     - name: Restart the kubelet if it is installed
       ansible.builtin.command:
         argv: [systemctl, restart, kubelet]  # noqa: command-instead-of-module
         removes: /etc/systemd/system/kubelet.service
 
-# kubeadm join refuses a host whose Node is Ready, as it is in the snapshot.
+# The restored snapshot still shows the old Nodes as Ready, and kubeadm join refuses a host whose Node is Ready. Wait
+# until they are NotReady.
 - name: Let the other hosts join again
   hosts: "{{ (k8n_rebuild | default({})).wait | default('all:!all', true) }}"
   gather_facts: false

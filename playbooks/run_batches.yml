@@ -4,7 +4,7 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# Runs on localhost, so that no host fact can choose what is run.
+# Runs on localhost, so that a fact returned by an untrusted host cannot override the variables that select what to run.
 - name: Run the batches on runner machines
   hosts: localhost
   gather_facts: false

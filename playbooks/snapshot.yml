@@ -8,7 +8,8 @@
   hosts: etcd:kube_control_plane
   gather_facts: false
   become: true
-  # One member is enough. If there is none, the next play reports why.
+  # Ignore failures, because the snapshot needs only one working etcd member. If there is none, the next play reports
+  # why.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
@@ -32,12 +33,12 @@
       when: __k8n_installed.etcd_data | default(false) and not __k8n_installed.etcd_damaged
       changed_when: false
 
-# Choose one host. Prefer a member with a leader, which has the newest data, and among those a control plane host, which
-# has all certificates. --limit can select another one, for example if the first is lost.
-# The pattern must never be empty, because Ansible would skip the play and succeed, and reset would continue. Hence the
-# fallbacks: kubeadm-managed etcd needs no etcd group.
-# Here, ansible_play_hosts_all is every host that --limit allows. The inventory_hostnames lookup would find no host for
-# --limit @FILE.
+# Choose one host for the snapshot. Prefer an etcd member that has a leader, because it has the newest data, and among
+# those a control plane host, because it has all certificates. --limit can force another host.
+# The list ends with fallback groups, since a cluster with kubeadm-managed etcd may have no etcd group. It must never be
+# empty: Ansible would skip the play and succeed, and reset would then continue without a snapshot.
+# ansible_play_hosts_all is used to apply --limit, because the inventory_hostnames lookup finds no host with --limit
+# @FILE.
 - name: Take an etcd snapshot
   hosts: >-
     {{ (groups['kube_control_plane'] | default([]) | select('in', groups['_k8n_etcd_serving'] | default([])) | list
@@ -49,7 +50,8 @@
   gather_facts: false
   become: true
   vars:
-    # The staging path is unique, even if two runs start in the same second.
+    # The temporary directory on the host. Its name includes a hash of the control node's unique staging path, so that
+    # two runs that start in the same second do not collide.
     _k8n_folder: "/var/tmp/k8n-etcd-{{ __k8n_store.name }}-{{ (__k8n_store.staging | hash('sha256'))[:8] }}"
   tasks:
     - name: Check the inventory
@@ -74,8 +76,8 @@
             kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
           register: __k8n_snapshot
 
-        # Fetch as the SSH user: with become, fetch needs eight times the file's size in memory, which etcd itself
-        # needs.
+        # The snapshot is fetched as the SSH user, without become. With become, fetch would use eight times the file's
+        # size in memory on the host, and could starve etcd.
         - name: Determine the SSH user
           ansible.builtin.command: id -u
           changed_when: false
@@ -96,7 +98,8 @@
             flat: true
           vars:
             ansible_become: false
-          # If fetch does read the file into memory, -vvv would print every secret of the cluster.
+          # fetch can fall back to reading the file into its result, and -vvv would then print every secret of the
+          # cluster.
           no_log: true
 
         - name: Back up the Kubernetes CAs and keys from the control plane

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A run that does not get here releases the lock when it exits.
+# Releases the cluster lock. If a run fails before this play, the lock is released when ansible-playbook exits.
 - name: Unlock the cluster
   hosts: all:localhost
   gather_facts: false

@@ -12,8 +12,9 @@
     ansible_connection: local
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
-    # Test the SSH login before the first installation of Kubespray, which takes minutes. Not with init_overwrite, which
-    # may name files of Kubespray's sample.
+    # Whether to create the cluster directory and test the SSH login first, before the first installation of Kubespray,
+    # which takes minutes. Not with init_overwrite, because that may name files that are copied from Kubespray's sample
+    # inventory.
     _k8n_hosts_first: >-
       {{ __k8n_up.controller and __k8n_up.new and not ansible_check_mode and not init_overwrite | default([]) }}
   tasks:
@@ -57,7 +58,8 @@
         init_goes_on: true
         _init_without_sample: "{{ _k8n_hosts_first }}"
 
-# A separate play, because the child run of first_login would inherit the vars of the play above.
+# This is a separate play because first_login starts another ansible-playbook, which inherits the play's variables.
+# Those of the play above would make it connect locally to every host.
 - name: Check the access to the hosts
   hosts: localhost
   strategy: linear
@@ -97,8 +99,8 @@
         init_goes_on: true
       when: _k8n_hosts_first
 
-# A child run: Ansible reads ansible.cfg, the inventory and group_vars only when it starts. The child inherits the vars
-# of this play, so it has none of its own.
+# The deployment runs in a new ansible-playbook process, because Ansible reads ansible.cfg, the inventory and group_vars
+# only at startup. That process inherits this play's variables, so the play must not define any.
 - name: Deploy the cluster
   hosts: localhost
   strategy: linear

@@ -13,11 +13,13 @@
   strategy: linear
   tags: [always, verify]
   vars:
-    # deploy and apply set these two. The defaults are play variables, because a host fact would override default().
+    # deploy and apply set these two variables. The defaults are play variables rather than default() filters, because a
+    # play variable outranks any fact of the same name that an untrusted host returns.
     k8n_verify_after_deploy: false
-    # True after a step of apply. Most steps change only some hosts; after a full Kubespray run, both are true.
+    # True if apply runs verify after a step of its plan. If that step ran Kubespray on all hosts,
+    # k8n_verify_after_deploy is true as well.
     k8n_verify_after_step: false
-    # The pods of a newly deployed or changed cluster are still starting.
+    # How long to wait for pods to become ready. After a deployment or a change, they are still starting.
     _k8n_settle_seconds: "{{ 120 if k8n_verify_after_deploy | bool or k8n_verify_after_step | bool else 0 }}"
     _k8n_wait: "{{ __k8n_wanted.run.verify_wait_seconds | default(_k8n_settle_seconds | int, true) }}"
   tasks:
@@ -38,11 +40,13 @@
     k8n_verify_after_deploy: false
     k8n_verify_after_step: false
     k8n_adopt: false
-    # Whether to record the entire current state as deployed. Some apply steps also run adopt, but must leave manual
-    # changes, and settings that a later step applies, to be detected afterwards.
+    # Whether to record the entire current state as deployed, as adopt does. Some steps of apply also run adopt, but
+    # must not record everything: manual changes, and settings that a later step applies, must still show up as
+    # differences afterwards.
     _k8n_take_all: "{{ k8n_adopt | bool and not k8n_verify_after_step | bool }}"
-    # Use only hosts of the play above: on any other host, a result could be a forged fact. select() is used because
-    # intersect does not keep the order.
+    # Use results only from the cluster hosts, where the previous play registered them. On any other host, a variable of
+    # the same name could be a forged fact. The list is filtered with select(), because intersect does not keep the
+    # order.
     _k8n_cluster: >-
       {{ query('ansible.builtin.inventory_hostnames', 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr') }}
     _k8n_hosts: >-
@@ -55,12 +59,14 @@
       {{ (hostvars[_k8n_asked | first | default(inventory_hostname)].__k8n_wanted | default({})).started
          | default('') }}
     _k8n_asked_since: "{{ _k8n_started }}"
-    # Passed by variable name, because templating the results of many hosts takes seconds. Empty if no host was probed.
+    # These hold the names of the registered variables, not their values, because templating the results of many hosts
+    # takes seconds. Empty if no host was probed.
     _k8n_probes: "{{ '__k8n_cluster_probe' if _k8n_asked else {} }}"
     _k8n_states: "{{ '__k8n_kubeadm' if _k8n_asked else {} }}"
     _k8n_workload: "{{ '__k8n_traffic' if _k8n_asked else {} }}"
   tasks:
-    # The file is chosen at parse time, so that a normal run contains no skipped batch tasks.
+    # A run on one batch of hosts (k8n_batch) saves its results with keep.yml, and a normal run evaluates them. Choosing
+    # the file name, instead of using `when`, avoids skipped tasks in every run.
     - name: Evaluate the host results (k8n.cluster.merge does this for batches)
       ansible.builtin.import_tasks: "tasks/{{ 'keep' if k8n_batch | default(false) | bool else 'judge' }}.yml"
       vars:

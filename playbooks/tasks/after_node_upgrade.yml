@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs as the last of Kubespray's post_upgrade_hooks. It uncordons the node itself, because Kubespray has no hook after
-# its own uncordon.
+# Runs as the last of Kubespray's post_upgrade_hooks. These tasks uncordon the node themselves, because they must then
+# wait for its workloads, and Kubespray has no hook that runs after its own uncordon.
 - name: Uncordon the node
   k8n.cluster.node_drain:
     node: "{{ __k8n_roll.nodes[inventory_hostname] }}"
@@ -27,7 +27,8 @@
   ansible.builtin.set_fact:
     __k8n_upgraded: true
 
-# Record them again, because the evicted pods have moved to those nodes.
+# Count the ready pods on the nodes that are not upgraded yet once more, because the pods evicted from this node may
+# have moved there.
 - name: Note the workloads of the remaining nodes
   ansible.builtin.import_tasks: record_workloads.yml
   vars:

@@ -26,8 +26,8 @@
     container_manager: "{{ container_manager | default(omit) }}"
     containerd_cfg_dir: "{{ containerd_cfg_dir | default(omit) }}"
     wait: "{{ _k8n_wait }}"
-  # Longer than all of the probe's own timeouts combined. Without it, a host that accepts the SSH login and then hangs
-  # or dies would block all others forever.
+  # A task timeout that exceeds all of the probe's own timeouts combined. Without it, a host that accepts the SSH login
+  # and then hangs or dies would block the play forever.
   timeout: "{{ _k8n_wait | float | round(0, 'ceil') | int + __k8n_wanted.run.probe_timeout }}"
   register: __k8n_cluster_probe
 

@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs after the nodes in _k8n_nodes are uncordoned, and before the next drain. _k8n_gate is the `gate` result of
-# roll_settings.
+# Runs after the nodes in _k8n_nodes are uncordoned, and before the next drain. _k8n_gate has the user's options for
+# this wait (such as the timeout), from the roll_settings task.
 - name: Wait until the evicted workloads are ready again
   k8n.cluster.node_drain:
     state: recovered

@@ -1,11 +1,13 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A host that is down must not stop the recovery that takes this snapshot. verify warns if no copy was made.
+# Ignore unreachable hosts, because a snapshot is also taken during a recovery, when hosts may be down. verify warns if
+# no copy was made.
 - name: Update the copies on the hosts of k8n_snapshot_hosts
   ignore_unreachable: true
   vars:
-    # Clusters can share a host, and most are called cluster.local.
+    # The directory is named after the cluster's ID, not its name: several clusters can use the same backup host, and
+    # most are called cluster.local.
     _k8n_copies: "/var/backups/k8n/{{ __k8n_stored.cluster_id }}"
   block:
     - name: Copy the snapshot

@@ -12,7 +12,7 @@
     fail_msg: "k8n_hosts is '{{ _k8n_pattern }}', which is neither a host nor a group of this inventory."
     quiet: true
   vars:
-    # Read from localhost, because this host could have a fact of that name.
+    # Read k8n_hosts from localhost, because an untrusted host could return a fact of that name to override it.
     _k8n_pattern: "{{ hostvars['localhost'].k8n_hosts }}"
   when: hostvars['localhost'].k8n_hosts is defined
   run_once: true

@@ -9,7 +9,8 @@
 # _k8n_left_out: the inventory hosts that were not selected.
 # _k8n_started, _k8n_asked_since: when the run started, and when probing started.
 
-# Load them again, because the first host of this play may not belong to the cluster.
+# Load the check settings again, although the probing play did: run_once evaluates this play's tasks on its first host,
+# which may not belong to the cluster and so may not have them.
 - name: Load the cluster-wide check settings
   k8n.cluster.preflight_settings:
     hosts: "{{ _k8n_hosts }}"
@@ -38,18 +39,20 @@
   k8n.cluster.deployed_check:
     probes: "{{ _k8n_states }}"
     settings: __k8n_settings
-    # adopt does not compare with the record, which it is about to replace.
+    # In adopt, do not compare the inventory with the state file, which adopt is about to replace.
     recorded: "{{ not k8n_adopt | bool }}"
   run_once: true
   register: __k8n_deployed
 
-# Runs before any finding can stop the play, so that Kubespray's own changes are not reported as drift later.
+# This task also records the hosts' settings after a Kubespray run. It comes before the report, which can stop the play,
+# so that Kubespray's own changes are always recorded and never reported as drift later.
 - name: Check the hosts for configuration drift
   k8n.cluster.host_drift:
     probes: "{{ _k8n_probes }}"
     installed: "{{ k8n_verify_after_deploy | bool }}"
     adopt: "{{ _k8n_take_all | bool }}"
-  # Do not adopt manual changes yet. A later task does, if no finding blocks.
+  # In adopt, run in check mode, so that manual changes are not recorded yet. A later task records them if no check has
+  # a blocking problem.
   check_mode: "{{ _k8n_take_all | bool or omit }}"
   run_once: true
   register: __k8n_drift
@@ -79,20 +82,22 @@
     - __k8n_cluster.api_server is not none
   run_once: true
   vars:
-    # ansible-core 2.19 and later evaluate delegate_to before `when`, so this needs a fallback.
+    # The host to read admin.conf from. It needs a default even if the block is skipped, because ansible-core 2.19 and
+    # later evaluate delegate_to before `when`.
     _k8n_source: "{{ (__k8n_cluster.api_server or {}).host | default(inventory_hostname) }}"
   block:
     - name: Read admin.conf
       ansible.builtin.slurp:
         src: "{{ hostvars[_k8n_source].kube_config_dir | default('/etc/kubernetes') }}/admin.conf"
       delegate_to: "{{ _k8n_source }}"
-      # Otherwise any facts in the result would be assigned to all hosts and localhost, and cached for a day.
+      # Without this, any facts that the host returns would be assigned to all hosts of the play, including localhost,
+      # and cached for a day.
       delegate_facts: true
       become: true
       no_log: true
       register: __k8n_kubeconfig
 
-    # The result is passed by name, so that no task argument contains the credentials.
+    # Pass the name of the registered variable instead of its value, so that no task argument contains the credentials.
     - name: Write the kubeconfig on the control node
       k8n.cluster.admin_kubeconfig:
         slurped: __k8n_kubeconfig
@@ -124,7 +129,8 @@
     - k8n_verify_after_deploy | bool or _k8n_take_all | bool
     - _k8n_left_out | length == 0
 
-# Only if no finding blocks, and the whole cluster was probed except for the dead workers that a step of apply names.
+# Record the state only if no check has a blocking problem and every host was probed. The only exception is the
+# unreachable workers that apply lists in _k8n_dead.
 - name: Record the deployed hosts and settings in the state files
   k8n.cluster.cluster_record:
     settings: __k8n_settings

@@ -7,7 +7,8 @@
   k8n.cluster.batch_answers:
     results: "{{ _k8n_kept }}"
     started: "{{ _k8n_started }}"
-    # Read from localhost, so that no host fact can choose where the file is written.
+    # Read the variable from localhost, so that a fact returned by an untrusted host cannot override where the file is
+    # written.
     dest: "{{ hostvars['localhost'].k8n_report_dir }}"
   run_once: true
   ignore_errors: false

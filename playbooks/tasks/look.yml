@@ -16,7 +16,7 @@
       https_proxy: "{{ https_proxy | default('') }}"
       no_proxy: "{{ no_proxy | default(__k8n_settings.no_proxy | default('', true)) }}"
       ssl_cert_file: "{{ https_proxy_cert_file | default('') }}"
-  # Longer than all of the probe's own timeouts combined. Without it, a host that accepts the SSH login and then hangs
-  # or dies would block all others forever.
+  # A task timeout that exceeds all of the probe's own timeouts combined. Without it, a host that accepts the SSH login
+  # and then hangs or dies would block the play forever.
   timeout: "{{ __k8n_wanted.run.probe_timeout }}"
   register: __k8n_probe

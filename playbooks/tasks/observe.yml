@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Compare the settings with the running components. _k8n_stage is the stage of settings_expected.
+# Checks whether Kubespray's settings have taken effect in the running components. The importing play sets _k8n_stage to
+# plan, record or adopt, the `stage` option of settings_expected.
 - name: Predict the effects of the settings
   k8n.cluster.settings_expected:
     settings: __k8n_settings
@@ -20,13 +21,14 @@
     containerd_cfg_dir: "{{ containerd_cfg_dir | default(omit) }}"
   become: true
   vars:
-    # merge has no probe results and contacts no host, so this default skips the task.
+    # The merge playbook has no probe results and must not contact any host. There, this empty default makes the
+    # condition below skip the task.
     __k8n_cluster_probe: {}
     _k8n_reads_addons: "{{ _k8n_stage != 'record' and 'kube_control_plane' in group_names }}"
   when:
     - inventory_hostname in __k8n_expected.hosts or _k8n_reads_addons | bool
     - __k8n_cluster_probe.clock is defined
-  # A setting that cannot be read is reported as not observable.
+  # Ignore errors: the report then lists the settings of this host as not observable.
   ignore_errors: true
   ignore_unreachable: true
   timeout: 300

@@ -6,7 +6,8 @@
   k8n.cluster.node_drain:
     state: recorded
     progress: true
-    # Wait for a controller manager leader, which replaces evicted pods and removes them from their Services.
+    # On a control plane node, first wait until the controller manager has a leader. Without one, evicted pods are
+    # neither replaced nor removed from their Services.
     leader_wait: "{{ 120 if 'kube_control_plane' in group_names else 0 }}"
     nodes: "{{ _k8n_nodes }}"
     bin_dir: "{{ hostvars[groups['kube_control_plane'][0]].bin_dir | default(omit) }}"

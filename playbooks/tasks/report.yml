@@ -28,7 +28,8 @@
     settings: __k8n_settings
     planned: "{{ k8n_planned }}"
   vars:
-    # The change that apply is about to make, passed with -e. A host fact would override default().
+    # The change that apply is about to make, which it passes with -e. The empty default is set here rather than with a
+    # default() filter, because this variable outranks any fact of the same name that an untrusted host returns.
     k8n_planned: {}
   register: __k8n_deployed
   run_once: true
@@ -45,8 +46,8 @@
     - not __k8n_wanted.run.batch
   run_once: true
 
-# One reachable host checks on behalf of all, and fetches as much as Kubespray will download there. In deploy, items
-# that were intact in the preflight before prepare are not fetched again.
+# Only one reachable host checks the mirrors, because the check downloads as much data as Kubespray will on that host.
+# deploy runs preflight twice, and the second run skips the items that the first found intact.
 - name: Check that the offline mirrors have all files and images
   k8n.cluster.mirror_check:
     probes: "{{ _k8n_probes }}"
@@ -83,7 +84,8 @@
     host_checks: "{{ __k8n_wanted.levels }}"
     thresholds: "{{ __k8n_wanted.run.thresholds }}"
     started: "{{ _k8n_started }}"
-    # In deploy, these are the findings of the preflight before prepare.
+    # deploy runs preflight twice, before and after prepare. In the second run, this passes the problems that the first
+    # one found.
     before: "{{ __k8n_preflight.problems | default(omit) }}"
     dest: "{{ __k8n_wanted.run.report_dir | default(omit, true) }}"
   vars:

@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Kubespray's reset leaves the cluster's DNS address as the host's first server, so every lookup waits for a timeout.
+# Removes the cluster's DNS address from the host's resolver after a reset. Kubespray leaves it as the first name
+# server, so every lookup would wait for a timeout.
 - name: Read the DNS addresses
   k8n.cluster.kubespray_settings:
   run_once: true
@@ -26,12 +27,14 @@
         before: "# Ansible entries END"
         regexp: "{{ _k8n_line }}\n"
 
-    # remove_node.yml deletes the configuration file of systemd-resolved without restarting the service.
+    # systemd-resolved may still use the cluster's DNS address, because Kubespray's remove_node.yml deletes its
+    # configuration file without restarting it.
     - name: Check whether systemd-resolved still uses it
       ansible.builtin.command:
         argv: [grep, -qsE, "{{ _k8n_line }}", /run/systemd/resolve/resolv.conf]
       changed_when: false
-      # grep also fails if there is no match, or no systemd-resolved.
+      # A non-zero exit status is not an error: it means that there is no match, or that the host has no
+      # systemd-resolved.
       failed_when: false
       check_mode: false
       register: __k8n_resolved

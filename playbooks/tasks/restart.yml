@@ -8,7 +8,8 @@
     kube_config_dir: "{{ kube_config_dir | default(omit) }}"
     containerd_cfg_dir: "{{ containerd_cfg_dir | default(omit) }}"
 
-# Kubespray's haproxy on the nodes needs two successful health checks, 15 s apart.
+# Wait 30 s, because Kubespray's haproxy on the nodes uses a restarted API server again only after two successful health
+# checks, 15 s apart.
 - name: Wait for the nodes to reconnect before the next API server restarts
   ansible.builtin.wait_for:
     timeout: 30

@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The workload test, after tasks/ask.yml. The play ignores errors and unreachable hosts, so the last task always runs.
+# The workload test of verify, which starts a pod on each node and tests the network. It needs the results of
+# tasks/ask.yml. The importing play ignores errors and unreachable hosts, so the cleanup in the last task always runs.
 - name: Plan the workload test
   k8n.cluster.workload_test:
     step: plan

@@ -64,7 +64,8 @@
   register: __bundle_pip
   changed_when: "'Saved ' in __bundle_pip.stdout"
 
-# If this collection is a source checkout, the next task builds it only if no copy exists, so an old copy would stay.
+# If this collection is run from a source checkout, the next task builds it into the bundle only if no copy is there
+# yet. Remove the old copy, so that the bundle gets the current code.
 - name: Remove the previous copy of k8n.cluster from the bundle
   ansible.builtin.file:
     path: "{{ _bundle_dir }}/collections/ansible_collections/k8n/cluster"

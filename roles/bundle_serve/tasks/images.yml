@@ -21,7 +21,8 @@
   retries: 10
   delay: 1
 
-# Push every image, because an existing one may lack a layer. Layers that the registry has are not sent again.
+# Push every image, even if the registry already lists it, because it may lack a layer. skopeo skips the layers that the
+# registry has.
 - name: Put the images into the registry
   ansible.builtin.command:
     argv:

@@ -16,11 +16,13 @@ _bundle_serve_mistakes: >-
         ["There is no directory " ~ (bundle_serve_group_vars | dirname) ~ " for Kubespray's variables. Create it. Move"
          " any " ~ (bundle_serve_group_vars | dirname) ~ ".yml into it, or Ansible will ignore that file."]) }}
 _bundle_serve_manifest: "{{ __bundle_serve_manifest.content | b64decode | from_json }}"
-# The images by their path without the registry host, as in Kubespray's sample for air-gapped environments.
+# The bundle's images, keyed by their path without the registry host. Kubespray's sample settings for air-gapped
+# environments expect them under those paths.
 _bundle_serve_images: >-
   {{ dict(_bundle_serve_manifest.images | map('regex_replace', '^[^/]*/', '')
           | zip(_bundle_serve_manifest.images.values())) }}
-# The port on which the registry itself listens, on localhost only.
+# The port on which docker-registry listens, on localhost only. Images are pushed there, and the cluster's hosts pull
+# through nginx on bundle_serve_registry_port.
 _bundle_serve_filled_port: "{{ bundle_serve_registry_port | int + 1 }}"
 _bundle_serve_registry: "{{ bundle_serve_address }}:{{ bundle_serve_registry_port }}"
 _bundle_serve_places:

@@ -16,7 +16,8 @@
       - "{{ _controller_collections }}"
       - "{{ _controller_collection.path }}"
     creates: "{{ _controller_collections }}/ansible_collections/{{ _controller_collection.name }}/MANIFEST.json"
-  # Otherwise ansible-galaxy also reads the user's other collections, and fails if one of them is broken.
+  # Limit the search path to the new installation. Otherwise ansible-galaxy also reads the user's other collections, and
+  # fails if one of them is broken.
   environment:
     ANSIBLE_COLLECTIONS_PATH: "{{ _controller_collections }}"
     PYTHONPATH: ""

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Install Kubespray, and roll back on failure
-  # controller_plan has already shown the diff. Here it would list every file of the installation.
+  # With --diff, the controller_plan task has already shown a summary. These tasks would list every file of the
+  # installation.
   diff: false
   block:
     - name: Create the installation directories

@@ -32,7 +32,7 @@
     mode: preserve
   when: __controller_plan.origin.kind == 'path'
 
-# The history may be larger than the rest of the checkout.
+# Remove .git to save disk space: the history may be larger than the rest of the checkout.
 - name: Remove the git history from the copy
   ansible.builtin.file:
     path: "{{ _controller_kubespray }}/.git"

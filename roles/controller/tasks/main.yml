@@ -18,7 +18,7 @@
     path: "{{ item }}"
     state: absent
   loop: "{{ __controller_plan.half_made }}"
-  # controller_plan has already shown the diff. The file module would list every deleted file.
+  # With --diff, the controller_plan task has already shown a summary. The file module would list every deleted file.
   diff: false
 
 - name: Install Kubespray

@@ -31,7 +31,7 @@
       # --no-user overrides a user's PIP_USER or pip.conf, because pip refuses a user install in a venv.
       extra_args: --no-user --no-compile {{ (_controller_hashes + _controller_wheels) | map('quote') | join(' ') }}
     proxy: "{{ controller_proxy }}"
-  # pip would skip the packages that it finds on PYTHONPATH.
+  # Clear PYTHONPATH, or pip would not install the packages that it finds there into the virtual environment.
   environment:
     PYTHONPATH: ""
   vars:
@@ -39,8 +39,8 @@
     _controller_wheels: >-
       {{ ['--no-index', '--find-links', __controller_plan.wheelhouse] if __controller_plan.wheelhouse else [] }}
 
-# Compile everything except the collections: Ansible never reads their bytecode, and compiling them would take most of
-# pip's time.
+# Compile the Python packages to bytecode here instead of letting pip do it, so that the bundled collections can be
+# excluded. Ansible never reads their bytecode, and compiling them would take most of pip's time.
 - name: Compile the packages
   ansible.builtin.command:
     argv:

@@ -11,10 +11,11 @@
 
 - name: Fetch Kubespray
   environment:
-    # Nobody could answer a credentials prompt, so git would hang.
+    # Make git fail instead of prompting for credentials: the task has no terminal input, so it would hang.
     GIT_TERMINAL_PROMPT: "0"
   block:
-    # If the version does not exist, the next task would fetch the whole history before it fails.
+    # Check first that the version exists. If it does not, the next task would fetch the whole git history before it
+    # fails.
     - name: Look up Kubespray {{ __init_inputs.kubespray_version }}
       ansible.builtin.command:
         argv:

@@ -7,7 +7,7 @@ _init_files:
   .gitignore: "{{ lookup('ansible.builtin.template', 'gitignore.j2') }}"
   vault.example.yml: "{{ lookup('ansible.builtin.template', 'vault.example.yml.j2') }}"
 
-# The Kubespray options that the user set, to repeat in the command that init prints for another run.
+# The Kubespray options that the user set. init includes them in the command that it prints for running init again.
 _init_again: >-
   {{ {'kubespray_version': init_kubespray_version, 'k8n_kubespray_source': init_kubespray_source}
      | dict2items | selectattr('value') | items2dict }}

@@ -16,7 +16,8 @@ prepare_root_user: root
 prepare_root_password: ""
 prepare_root_private_key_file: ""
 
-# By default, prepare skips the hostname if Kubespray is set to keep it, and time sync if Kubespray manages it.
+# By default, prepare does not set the hostname if Kubespray is configured to keep it (override_system_hostname), and
+# does not set up time sync if Kubespray manages it (ntp_enabled).
 prepare_hostname: "{{ override_system_hostname | default(true) }}"
 
 prepare_cluster_hosts: false

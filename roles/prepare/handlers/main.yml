@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A socket-activated sshd reads its configuration at every login, so it needs no reload. Starting ssh.service would also
-# stop its socket.
+# Reload only if sshd runs as a service (__prepare_host.sshd is its name). A socket-activated sshd reads its
+# configuration at every login, and starting ssh.service would stop its socket.
 - name: Reload sshd
   become: true
   ansible.builtin.systemd_service:

@@ -25,5 +25,6 @@
       when:
         - prepare_sudo | bool
         - __prepare_host.login_uid != '0'
-        # If su or doas works on a host without sudo, install it only on request.
+        # If the host has no sudo, because it uses su or doas instead, install sudo only if the user asked for it with
+        # prepare_grant_via or prepare_passwordless_sudo.
         - __prepare_host.sudo | length > 0 or prepare_grant_via != 'none' or prepare_passwordless_sudo | bool

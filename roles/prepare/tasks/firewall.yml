@@ -4,7 +4,9 @@
 - name: Set up the firewall
   become: true
   vars:
-    # Scales with the number of hosts, because the first host is confirmed only after all others are enabled.
+    # The seconds after which the firewall turns itself off again, unless a new SSH connection confirms access. This
+    # grows with the number of hosts, because the first host is confirmed only after the firewall is enabled on all
+    # others.
     _prepare_rollback_after: "{{ __prepare_timeout | int + 10 * ansible_play_hosts_all | length }}"
   module_defaults:
     k8n.cluster.host_firewall:
@@ -27,7 +29,7 @@
           changed_when: false
           diff: false
 
-        # Debian's package would start it at once, with only port 22 open.
+        # On Debian, installing the package would start firewalld at once, with only port 22 open.
         - name: Mask firewalld until it has its rules
           ansible.builtin.systemd_service:
             name: firewalld.service
@@ -45,8 +47,9 @@
         enable: false
       register: __prepare_firewall
 
-    # One host at a time. A bastion's new firewall does not track the connections that it relays until they send data
-    # again, so it would drop the result of a task that is running on a host behind it.
+    # Enable the firewalls one host at a time, so that no other task is running when a bastion's firewall starts. It
+    # does not know the connections that the bastion already relays, and would drop the result of a task on a host
+    # behind it.
     - name: Enable the firewall
       k8n.cluster.host_firewall:
         name: "{{ prepare_firewall }}"

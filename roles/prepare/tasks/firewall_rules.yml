@@ -6,7 +6,8 @@
   register: __prepare_settings
   run_once: true
 
-# A failure stops all hosts: a source list that omits one host must not be applied to the others.
+# A failure here stops all hosts. If prepare_firewall_sources omits one host, applying it to the others would cut that
+# host off.
 - name: List the traffic that the firewall must allow
   k8n.cluster.firewall_rules:
     settings: __prepare_settings

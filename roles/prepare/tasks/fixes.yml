@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Changes nothing. preflight uses this list to tolerate the problems that this role will fix on the host. The checks
-# define which part fixes which problem (fixed_by_prepare in plugin_utils/_checks/model.py).
+# Changes nothing. Lists the enabled parts of this role, so that preflight does not block on the problems that they will
+# fix. Each check names the part that fixes it (fixed_by_prepare in plugin_utils/_checks/model.py).
 - name: List the enabled parts of the prepare role
   ansible.builtin.set_fact:
     __prepare_fixes: >-
@@ -16,6 +16,7 @@
           'passwordless_sudo': _prepare_grants | bool and prepare_passwordless_sudo | bool}
          | dict2items | selectattr('value') | map(attribute='key') | list }}
   vars:
-    # A sudo that is slow for another reason (PAM, load) stays slow.
+    # Whether the host already resolves its own name. If so, a slow sudo has another cause, such as PAM or load, which
+    # this role does not fix.
     _prepare_resolves: "{{ ((__k8n_probe | default({})).sudo | default({}, true)).hostname_resolves | default(false) }}"
     _prepare_grants: "{{ prepare_sudo | bool and prepare_grant_via != 'none' }}"

@@ -8,7 +8,8 @@
       Remove it from your variables. It will be removed from k8n.cluster in version 1.0.0.
   when: prepare_allow_unsupported_os | bool
 
-# Save these values now: the blocks below override the variables that they are read from, which would be recursive.
+# Evaluate the timeout and the key file now. The blocks below set ansible_ssh_timeout and ansible_ssh_private_key_file
+# from them, which would otherwise be a recursive definition.
 - name: Save the current connection settings
   ansible.builtin.set_fact:
     __prepare_timeout: >-
@@ -48,7 +49,8 @@
         - _prepare_route in ['su', 'root_login']
         - not ansible_check_mode
 
-    # In check mode, sudo was not granted, so keep using the same way of becoming root as above.
+    # Normally sudo works by now, so use become. In check mode it was not really granted, so keep using the earlier way
+    # of becoming root (_prepare_route).
     - name: Configure /etc/hosts, time sync, sshd and the firewall
       ansible.builtin.include_tasks: "via_{{ _prepare_via }}.yml"
       when: __prepare_host.python | length > 0 or not ansible_check_mode

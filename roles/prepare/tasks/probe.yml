@@ -38,7 +38,8 @@
   register: __prepare_probe
   check_mode: false
   changed_when: false
-  # Only the output matters, not the exit status. A user without a usable shell is refused below, with the fix.
+  # Ignore the exit status, because only the output matters. If the SSH user has no usable shell, a task below fails
+  # with advice.
   failed_when: false
 
 # Parse only the lines "k8n_prepare KEY=VALUE", because the login may print other text.
@@ -57,7 +58,8 @@
       - usermod -s /bin/bash {{ ansible_user | default('USER', true) | quote }}
   when: "'time_systemd-timesyncd' not in __prepare_host"
 
-# If sudo asks for a password, only a task with become can test it: the password from -K is not in any variable.
+# If sudo asks for a password, test it with a task that uses become. The raw command above cannot, because the password
+# from -K is not available in any variable.
 - name: Test privilege escalation
   when:
     - __prepare_host.login_uid != '0'

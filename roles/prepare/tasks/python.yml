@@ -36,6 +36,7 @@
   changed_when: true
   when: not ansible_check_mode
 
-# An earlier play that failed without Python may have cached a nonexistent interpreter.
+# If an earlier play ran before Python was installed, Ansible may have cached the path of an interpreter that does not
+# exist.
 - name: Reset Python interpreter discovery
   ansible.builtin.meta: clear_facts

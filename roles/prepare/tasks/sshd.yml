@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Write two files, because sshd uses the first MaxSessions but the last MaxStartups (OpenSSH 9.2 and 10.0).
+# Write the limits to two files, one that sorts first and one that sorts last, because sshd uses the first MaxSessions
+# that it reads but the last MaxStartups (OpenSSH 9.2 and 10.0).
 - name: Set the sshd connection limits
   become: true
   ansible.builtin.copy:

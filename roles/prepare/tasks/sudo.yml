@@ -19,7 +19,8 @@
   become: true
   when: __prepare_host.sudo | length > 0 or not ansible_check_mode
   block:
-    # With apt, the sudo package creates the group, so it may exist even though the probe did not find it.
+    # On an apt host, run this even if no sudo group was detected earlier: installing the sudo package has created it
+    # since.
     - name: Add the SSH user to the sudo group
       ansible.builtin.user:
         name: "{{ __prepare_host.login }}"

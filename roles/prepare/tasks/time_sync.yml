@@ -21,7 +21,8 @@
       vars:
         _prepare_package: "{{ 'systemd-timesyncd' if __prepare_host.packages == 'apt-get' else 'chrony' }}"
 
-    # A container uses its machine's clock and may not set it, so the service is enabled there but not started.
+    # If the host is a container, it shares the clock of the machine that runs it and may not set it. The service is
+    # then enabled but not started.
     - name: Enable the time service
       become: true
       ansible.builtin.systemd_service:

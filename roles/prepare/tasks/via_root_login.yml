@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Some settings have several variable names. Set every name that could take precedence.
+# Ansible has several variable names for some connection settings, such as ansible_user and ansible_ssh_user. Set each
+# one that could take precedence over the others.
 - name: Run over an SSH connection as root
   vars:
     ansible_become: false

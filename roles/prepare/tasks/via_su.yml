@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Some settings have several variable names. These are the names with the highest precedence.
+# Ansible has several variable names for some become settings. Use those with the highest precedence, to override the
+# user's own settings.
 - name: Run as root through su
   ansible.builtin.include_tasks: "{{ _prepare_file }}"
   vars:
