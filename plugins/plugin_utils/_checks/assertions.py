@@ -7,7 +7,8 @@
 
 """Map Kubespray's assertions to the checks that cover them, and deprecated check names to current ids.
 
-Unlike the registry, this module imports only the checks that an audit needs, and only on first use.
+Importing registry.py loads every check module. This module avoids that: on first use, it imports only the modules whose
+checks cover a Kubespray assertion.
 """
 
 from __future__ import annotations
@@ -18,7 +19,8 @@ from functools import lru_cache
 from . import declared
 from .model import Check
 
-# Matches `kubespray` as a keyword argument of Check or as a dictionary key.
+# A pattern for the source of a check module that covers a Kubespray assertion: it has `kubespray` as a keyword argument
+# of Check or as a dictionary key.
 _MARK = r"\bkubespray(=|\": )"
 
 

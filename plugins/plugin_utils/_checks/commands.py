@@ -28,12 +28,15 @@ def playbook(name: str, *arguments: str, purpose: str = "") -> Command:
 
 
 def journal(unit: str, host: str = THIS_HOST) -> Command:
-    """Return the command that shows a systemd unit's log. A pager would swallow the next pasted line."""
+    """Return the command that shows a systemd unit's log.
+
+    It disables the pager, which would swallow the next line if the user pastes several commands.
+    """
     return on_host(f"journalctl -u {word(unit)} -n 50 --no-pager", host, purpose=DIAGNOSE)
 
 
 def container_log(name: str) -> Command:
-    """Return the command that shows the log of the newest container with this name, without the API server."""
+    """Return the crictl command that shows the log of the newest container with this name. It needs no API server."""
     return on_host(
         f"crictl logs --tail 50 $(crictl ps -a -q --name {word(name)} | head -1)", purpose=DIAGNOSE
     )

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Discover the modules in this package that define CHECKS. There is no other list of checks."""
+"""Discover the modules in this package that define CHECKS, so that no list of checks has to be maintained."""
 
 from __future__ import annotations
 
@@ -23,7 +23,8 @@ _PACKAGE = __name__.rpartition(".")[0]
 def modules(mark: str = "", directory: str = "") -> Iterator[ModuleType]:
     """Import and yield the check modules in `directory` whose source matches the regular expression `mark`.
 
-    Other modules are not imported, because Ansible recompiles a collection's imports in every task.
+    The source is searched as text first, because imports are slow: Ansible recompiles a collection's modules in every
+    task.
     """
     for path in sorted((_CHECKS / directory).rglob("*.py")):
         text = path.read_text(encoding="utf-8")

@@ -29,7 +29,7 @@ _NAME = re.compile(r"[A-Za-z][\w./-]{0,127}")
 _RELOAD = "firewall-cmd --reload"
 _PERMANENT = "firewall-cmd --permanent"
 _POLICY = "k8n-to-pods"
-# The limit of iptables' multiport match, which ufw uses too.
+# The most ports in one command. It is the limit of iptables' multiport match, which ufw uses too.
 _MAX_PORTS = 15
 
 
@@ -40,7 +40,10 @@ def covers(where: Place, addresses: Sequence[str]) -> bool:
 
 
 def place(entry: Mapping[str, Any]) -> Place | None:
-    """Return the rule location of an entry from module_utils/_host/firewall.py, or None if it is invalid."""
+    """Parse where a firewall rule is (its tool, table, chain or zone) from a host's report. Return None if invalid.
+
+    `entry` comes from module_utils/_host/firewall.py.
+    """
     words = [str(entry.get(key) or "") for key in Place._fields]
     known = words[0] in _COMMANDS and all(map(_NAME.fullmatch, words if words[-1] else words[:-1]))
     return Place(*words) if known else None
@@ -73,7 +76,10 @@ def commands(
 
 
 def for_pods(where: Place, flow: Flow) -> Iterator[str]:
-    """The commands that allow this flow and the rest of the pod subnet's traffic, which can use any port."""
+    """Yield the firewall commands that allow `flow`, a connection to or from pods.
+
+    They allow the whole pod subnet on all ports, because workloads can use any port.
+    """
     pods = flow.source or flow.destination
     # Allow both directions when forwarding, because the chain may have no rule that accepts replies.
     directions = "sd" if flow.hook == FORWARD else "s"
@@ -88,7 +94,8 @@ def for_pods(where: Place, flow: Flow) -> Iterator[str]:
     elif where.tool == UFW:
         yield f"ufw route allow to {pods}"
     else:
-        # Also needed for the policy, which firewalld 2 applies only if one side is bound to a zone.
+        # Trust traffic from the pod subnet. The policy below needs this too: firewalld 2 applies a policy only if the
+        # source or the destination is bound to a zone.
         yield f"{_PERMANENT} --zone=trusted --add-source={pods}"
         if flow.source:
             return
@@ -121,7 +128,7 @@ def _iptables(
 
 
 def _nft(where: Place, protocol: str, ports: list[str], sources: Sequence[str]) -> Iterator[str]:
-    # Quoted, because zsh rejects a bare closing brace.
+    # The nft set is in quotes because zsh rejects a bare closing brace.
     match = "meta l4proto 4" if protocol == IPIP else f"{protocol} dport '{{ {', '.join(ports)} }}'"
     for family in dict.fromkeys(map(_family, sources)) or [""]:
         listed = ", ".join(each for each in sources if _family(each) == family)
@@ -142,7 +149,8 @@ def _family(cidr: str) -> str:
 
 
 _COMMANDS = {UFW: _ufw, FIREWALLD: _firewalld, IPTABLES: _iptables, NFTABLES: _nft}
-# Saving the live ruleset would also store the rules of kube-proxy and the CNI plugin.
+# Advice on making the new rules permanent. It says to edit the files by hand, because saving the live ruleset would
+# also store the rules of kube-proxy and the CNI plugin.
 _PERSIST = {
     IPTABLES: "To keep the rules after a reboot, also add them to /etc/iptables/rules.v4 or rules.v6 (RHEL: "
     "/etc/sysconfig/iptables or ip6tables).",

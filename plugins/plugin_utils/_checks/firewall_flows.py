@@ -24,7 +24,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host.packet import (
 from .host.ports import needed
 from .model import Host
 
-# These plugins send pod traffic through netfilter, and connect the nodes separately for each IP version.
+# The network plugins that send pod traffic through netfilter. In a dual-stack cluster, they connect the nodes over both
+# IPv4 and IPv6.
 KERNEL_PLUGINS = ("calico", "flannel", "kube-router")
 NODE_DNS = "pods to nodelocaldns"
 # An arbitrary port that represents workload traffic.
@@ -89,7 +90,8 @@ def _between_hosts(host: Host, primary: int) -> Iterator[Flow]:
             why = " and ".join(port["why"])
             flow = Flow(f"{number}/{protocol} ({why})", primary, protocol, number)
             yield flow
-            # In a dual-stack cluster, the API, etcd and the kubelet are reached over IPv4.
+            # In a dual-stack cluster, only the network plugin's ports must also be open for IPv6. The API server, etcd
+            # and the kubelet are reached over IPv4.
             if primary == 4 and network.get("ipv6") and why.endswith(KERNEL_PLUGINS):
                 yield flow._replace(version=6)
     tunnel = network.get("plugin"), network.get("encapsulation")
@@ -105,7 +107,8 @@ def _uses_ipvs(host: Host) -> bool:
 def _of_pods(host: Host, version: int, pods: str) -> Iterator[Flow]:
     network = network_of(host)
     yield Flow("pods to pods", version, "tcp", _WORKLOAD_PORT, FORWARD, pods, pods)
-    # With a tunnel, a node sends from its own address in the pod subnet, which "pods to pods" covers.
+    # Traffic from other nodes to pods needs its own flow only without a tunnel, or with kube-router. Through a tunnel,
+    # a node sends from an address in the pod subnet, which "pods to pods" covers.
     if not network.get("encapsulation") or network.get("plugin") == "kube-router":
         yield Flow("other nodes to pods", version, "tcp", _WORKLOAD_PORT, FORWARD, "", pods)
     services = subnets(host, "services").get(version, "")

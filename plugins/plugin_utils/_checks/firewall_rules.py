@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Compute the firewall rules that prepare adds: the flows that firewall_active checks, and the NodePort range."""
+"""Compute the firewall rules that the prepare role adds.
+
+They allow the connections that the check firewall_active requires, and the NodePort range.
+"""
 
 from __future__ import annotations
 

@@ -5,9 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Confine an exception or a timeout to the checks that it affects.
+"""Keep an exception or a timeout in one check from aborting the other checks.
 
-Those checks become unknown, and one problem names them. That problem blocks if any of them could have blocked.
+The affected checks are reported as unknown, and one additional problem lists them. That problem blocks if any of them
+could have blocked.
 """
 
 from __future__ import annotations
@@ -41,7 +42,8 @@ _REMEDIES = {
     CRASHED: f"Report this message at {_ISSUES}.",
     TIMED_OUT: "Check the host for high load or hung processes, then run the playbook again.",
 }
-# A Problem has only four fixed keys, so the ids of the affected checks are parsed from its message.
+# Matches the list of affected checks at the end of a check_crashed or check_timed_out message. A Problem has no key for
+# that list, so level() parses it from the text.
 _AFFECTED = re.compile(r" Not checked: (\w+(?:, \w+)*)\.$")
 
 
@@ -50,7 +52,8 @@ def isolated(
 ) -> Iterator[Finding]:
     """Yield the findings of evaluate(*args). If it raises, report check_crashed for `checks`.
 
-    Findings from before the exception are kept. Calls can be nested: wrap each check, and also the code they share.
+    Findings from before the exception are kept. Calls can be nested: an inner call around one check limits a crash to
+    that check, and an outer call catches crashes in the code that the checks share.
     """
     reported = set()
     try:
@@ -70,9 +73,9 @@ def isolated_by_place(
     *args: P.args,
     **kwargs: P.kwargs,
 ) -> Iterator[tuple[str, Finding]]:
-    """Like isolated(), for an evaluator that yields (place, finding).
+    """Like isolated(), for an `evaluate` that yields (host name or CLUSTER, finding) pairs.
 
-    checks maps each place to the checks evaluated there: {**dict.fromkeys(hosts, HOST_CHECKS), CLUSTER: CLUSTER_CHECKS}
+    `checks` maps each host name, or CLUSTER, to the checks that become unknown there if `evaluate` raises.
     """
     reported = set()
     try:
@@ -101,7 +104,10 @@ def timed_out(checks: Checks, what: str) -> list[Finding]:
 
 
 def not_collected(checks: Checks, reason: str) -> list[Finding]:
-    """Return the result of crashed() or timed_out(), according to the `reason` from failures.describe() on the host."""
+    """Return the findings for checks whose data could not be collected on the host.
+
+    The prefix of `reason`, which the host built with failures.describe(), tells a timeout from a crash.
+    """
     kind = TIMED_OUT if reason.startswith(failures.TIMEOUT) else CRASHED
     return _failed(kind, _ids(checks), f"{reason}.")
 

@@ -63,7 +63,8 @@ def read(checks: object, thresholds: object) -> Overrides:
                 f"k8n_checks: {names[check]} and {name} are the same check but have different levels; keep {check}."
             )
         levels[check], names[check] = level, name
-    # Both checks use the same request, and a user who disables the first expects no request to be sent.
+    # Switching off registry_unreachable also switches off registry_plain_http by default. Both use the same request to
+    # the registry, and the user expects that request not to be sent.
     if levels.get("registry_unreachable") == OFF:
         levels.setdefault("registry_plain_http", OFF)
     wanted = dict(THRESHOLDS)

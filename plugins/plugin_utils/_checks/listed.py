@@ -16,7 +16,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils import _arguments
 
 from .model import BETWEEN, CONTROLLER, HOST, INVENTORY, Check, Stage
 
-# The thresholds that are also options of the single-check modules, with the defaults from their argument specs.
+# The default thresholds for SSH latency and sudo. They are also options of the standalone check modules, so the
+# defaults are taken from those modules' argument specs.
 THRESHOLDS: dict[str, float] = {
     name: {"latency": _arguments.LATENCY, "sudo": _arguments.SUDO}[check][option]["default"]
     for name, (check, option) in _arguments.THRESHOLDS.items()

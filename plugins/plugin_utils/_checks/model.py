@@ -7,7 +7,7 @@
 
 """The data model of checks and their results: passed, a problem, unknown or skipped.
 
-A check that could not determine its result never passes.
+A check that could not determine its result is reported as unknown, never as passed.
 """
 
 from __future__ import annotations
@@ -20,9 +20,10 @@ from typing import Any, NamedTuple, Union
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
 HOST, BETWEEN, CONTROLLER, INVENTORY = "host", "between hosts", "controller", "inventory"
-# Checks of a cluster that Kubespray has installed, which the verify playbook runs.
+# The `place` of checks that examine an installed cluster. The verify playbook runs them.
 DEPLOYED = "deployed cluster"
-# Kubespray assertions that no preflight check covers. Only the audit evaluates them.
+# The `place` of checks that only give a name to a Kubespray assertion. Preflight does not evaluate them; the audit of
+# Kubespray's assertions does.
 ASSERTION = "assertion of Kubespray"
 PLACES = (HOST, BETWEEN, CONTROLLER, INVENTORY, ASSERTION, DEPLOYED)
 
@@ -47,7 +48,7 @@ class Stage(IntEnum):
     ETCD = auto()
     CONTROL_PLANE = auto()
     NODES = auto()
-    # For problems which report that a check itself could not run.
+    # The stage of problems that only report that a check could not run, such as check_crashed.
     LAST = auto()
 
 
@@ -89,7 +90,8 @@ class Skipped(NamedTuple):
     reason: str
 
 
-# An evaluator for one place (a host or the cluster) yields findings; one for several yields (place, finding) pairs.
+# One result of a check that did not pass. Functions that evaluate several hosts yield (place, finding) pairs, in which
+# the place is a host name or CLUSTER.
 Finding = Union[Problem, Unknown, Skipped]
 
 
@@ -99,7 +101,7 @@ def finding_id(finding: Finding) -> str:
 
 
 def by_place(findings: Iterable[tuple[str, Finding]]) -> dict[str, list[Finding]]:
-    """Group (place, finding) pairs by place. Places without findings are absent."""
+    """Group (place, finding) pairs by place, which is a host name or CLUSTER. Places without findings are absent."""
     found: dict[str, list[Finding]] = {}
     for place, finding in findings:
         found.setdefault(place, []).append(finding)

@@ -30,7 +30,7 @@ def summary(problems: Iterable[Problem]) -> str:
 def pasteable(host: str, problems: Iterable[Problem]) -> str:
     """Return the fixes that have commands, as text to print directly so that the commands can be pasted.
 
-    Ansible would wrap them in a warning, and escape them in the message of a failed task.
+    In a task result they would be unusable: Ansible line-wraps warnings, and escapes the message of a failed task.
     """
     return "\n".join(
         f"{host}: fix for {problem['id']}: {printable_fix(for_host(fix_of(problem), host))}"

@@ -56,9 +56,9 @@ def readers(option: str) -> list[str]:
 
 
 def running() -> str:
-    """Return the playbook's name if the command line runs exactly one of ours, else "".
+    """Return the playbook's name if the command line runs exactly one playbook of this collection, else "".
 
-    A user's own playbook may import any of ours.
+    A user's own playbook gives "", because it may import any of this collection's playbooks.
     """
     found = re.fullmatch(
         r"k8n\.cluster\.(\w+)(?:\.yml)?", " ".join(context.CLIARGS.get("args", ()))
@@ -72,7 +72,7 @@ def invalid(specs: Specs, get: Callable[[str], object]) -> Iterator[tuple[str, s
         if spec["type"] == "raw" or (value := get(name)) in (None, "", [], {}):
             continue
         rule = {key: spec[key] for key in ("type", "choices") if key in spec}
-        # Ansible would convert anything to a string.
+        # Reject a list or mapping for a string option here, because Ansible's validator would convert it to a string.
         is_collection = spec["type"] in ("str", "path") and isinstance(value, (list, Mapping))
         if (
             is_collection
@@ -95,9 +95,9 @@ def typed_in_run() -> list[str]:
 
 
 def unread_in_run() -> dict[str, str]:
-    """Map each -e option that only other playbooks read to a message.
+    """Return {name: message} for each -e variable that the running playbook ignores but another one of ours reads.
 
-    A child run reports none, because it inherits its parent's options.
+    A run that another playbook started reports none, because it inherits all of its parent's options.
     """
     playbook = running()
     return {

@@ -52,7 +52,8 @@ def _folder(value: object) -> str:
 # {variable: (key in the result, parser, description of valid values, default)}
 _SETTINGS: dict[str, tuple[str, Callable[[object], Any], str, Any]] = {
     "k8n_report_dir": ("report_dir", _folder, _PATH, None),
-    # True in a batch run, which leaves the checks that need all hosts, or are the same for all, to the merge playbook.
+    # True if this run checks only one batch of the hosts. It then leaves the checks that need all hosts, or that are
+    # the same for all, to the playbook that merges the batches' results.
     "k8n_batch": ("batch", _flag, "true or false", False),
     "k8n_between": ("between", _flag, "true or false", True),
     "k8n_fetch_kubeconfig": ("fetch_kubeconfig", _flag, "true or false", False),

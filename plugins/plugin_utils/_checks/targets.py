@@ -5,9 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Detect extra variables that select a cluster, hosts or data but that the running playbook does not read.
+"""Detect extra variables, such as k8n_dir or k8n_hosts, that the running playbook would ignore.
 
-They are rejected if ignoring them could change hosts that the user did not mean. Otherwise they cause a warning.
+The user may believe that they select a cluster, hosts or data. Such a variable is an error if ignoring it could change
+hosts that the user did not mean, and a warning otherwise.
 """
 
 from __future__ import annotations
@@ -36,7 +37,8 @@ from . import playbook_options
 DIRECTORY, NODES, HOSTS = VARIABLES = ("k8n_dir", "k8n_nodes", "k8n_hosts")
 _ROLES = {"k8n_control_plane": roles.CONTROL_PLANE, "k8n_etcd": roles.ETCD}
 _JUMP_HOST, _SNAPSHOT = "k8n_jump_host", "k8n_snapshot"
-# Given k8n_snapshot, a user may expect these playbooks to restore that snapshot, or to take one first.
+# The playbooks for which k8n_snapshot is an error. They ignore it, but a user who passes it may expect them to restore
+# that snapshot, or to take one first.
 _REPLACE_DATA = ("apply", "deploy", "kubespray", "reset")
 
 
@@ -48,12 +50,12 @@ class _Mismatch(NamedTuple):
 def mistakes(
     task: Any, task_vars: Mapping[str, Any], all_hosts: bool, read_only: bool = False
 ) -> Iterator[str]:
-    """Yield the errors and print the warnings.
+    """Yield an error for each ignored extra variable that could lead to unintended changes, and warn about the rest.
 
     `all_hosts` is true if the playbook ignores k8n_hosts. `read_only` is true if it changes no host.
     """
     inventory, hostvars = task_vars["groups"], task_vars["hostvars"]
-    # A lifecycle step needs no check, because its parent run did it.
+    # Skip a run that is a step of another playbook, such as apply: that parent run has already checked the variables.
     if not groups.hosts(inventory) or STEP in os.environ:
         return
     for each in _selection(task.get_variable_manager(), inventory, hostvars, all_hosts):
@@ -74,7 +76,8 @@ def _selection(
 ) -> Iterator[_Mismatch]:
     hosts = groups.hosts(inventory)
     variables = Settled(hostvars[hosts[0]])
-    # In a child run of the up playbook, the parent has already used k8n_dir and k8n_nodes.
+    # If another playbook, such as up, started this run, check only k8n_hosts: the parent has already applied k8n_dir
+    # and k8n_nodes.
     names = (HOSTS,) if INHERITED in os.environ else VARIABLES
     given = {name: variables.get(name) for name in names if name in manager.extra_vars}
     active = Path(str(variables.get("inventory_dir")))
@@ -102,8 +105,8 @@ def _nodes(
 ) -> Iterator[_Mismatch]:
     """Yield a mismatch if k8n_nodes omits inventory hosts.
 
-    The variable file that created the cluster still refers to the whole cluster after a worker was added, so that case
-    is harmless.
+    The mismatch is marked harmless if k8n_nodes appears to come from the variable file that created the cluster. That
+    file does not list workers added later, but the user still means the whole cluster.
     """
     in_file = NODES not in playbook_options.typed_in_run()
     try:
@@ -125,7 +128,7 @@ def _nodes(
 def _contradiction(
     name: str, inventory: Mapping[str, Sequence[str]], hostvars: Mapping[str, Any]
 ) -> str:
-    """Return why ignoring this option of another playbook is unsafe, or "" if it is safe."""
+    """Return why it is unsafe that this playbook ignores the variable `name`, or "" if it is safe."""
     value = Settled(hostvars[groups.hosts(inventory)[0]]).get(name)
     if not value:
         return ""
@@ -155,9 +158,10 @@ def _describes(value: object, members: Sequence[str], hostvars: Mapping[str, Any
 
 
 def _is_active(named: str, active: Path) -> bool:
-    """Return whether `named` refers to the active cluster directory.
+    """Return whether the path `named` refers to `active`, the cluster directory of this run.
 
-    A relative path from a variable file also matches if the command runs inside that directory.
+    A relative path that does not exist matches if `active` ends with it. That happens if the path comes from a variable
+    file and the command runs inside the cluster directory.
     """
     path = Path(os.path.abspath(os.path.expanduser(named)))
     if os.path.exists(path):

@@ -21,7 +21,8 @@ from .._text.words import did_you_mean, some
 from . import playbook_options
 
 PREFIX = "k8n_"
-# Not options: ip_list, bundle_serve or a parent run sets them, or a playbook registers them.
+# The k8n_* variables that are valid although they are not user options: the ip_list plugin, bundle_serve or a parent
+# run sets them, or a playbook registers them.
 _INTERNAL = (
     "k8n_adopt", "k8n_allow_even_etcd", "k8n_apply", "k8n_apply_result", "k8n_batch", "k8n_etcd_pin", "k8n_images",
     "k8n_leave", "k8n_maintain_result", "k8n_planned", "k8n_rebuild", "k8n_rejoin", "k8n_restore", "k8n_step_settings",
@@ -82,7 +83,8 @@ def _left_over(extra: Mapping[str, Any]) -> Iterator[str]:
         return
     better = 'as JSON, -e \'{"NAME": "a value with spaces"}\''
     lists = [name for name in _LISTS if extra.get(name)]
-    # The owner of the leftover words is unknown, unless they are addresses and only one list variable is set.
+    # Ansible does not tell which variable the leftover words belong to. If they are addresses and exactly one list
+    # variable is set, assume that one and suggest the corrected argument.
     if len(lists) == 1 and all(map(_ADDRESS.fullmatch, rest)):
         words = [word.strip(",") for word in (*str(extra[lists[0]]).split(), *rest)]
         better = f"with commas instead of spaces, -e {lists[0]}={','.join(words)}"

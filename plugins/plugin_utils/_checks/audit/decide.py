@@ -27,10 +27,11 @@ Told = AbstractSet["tuple[str, str]"]
 
 @dataclass
 class Decision:
-    """The result of matching an audit against the waivers."""
+    """The result of matching Kubespray's failing assertions (each a Gate) against the user's waivers."""
 
-    # Every failing check is either accepted (with its waiver) or blocking. If any check that ignore_assert_errors
-    # disables fails, the same applies to the unknown ones.
+    # Each failing assertion is either in `accepted`, with its waiver, or in `blocking`. If one fails that
+    # ignore_assert_errors can disable, those that cannot be evaluated before the run are sorted into these lists too,
+    # because that variable would disable them as well.
     accepted: list[tuple[Gate, Waiver]] = field(default_factory=list)
     blocking: list[Gate] = field(default_factory=list)
     # Unneeded waivers: their check is neither failing nor unknown, and preflight found no problem for it.
@@ -50,7 +51,10 @@ class Decision:
 
     @property
     def unseen(self) -> list[str]:
-        """The hosts without facts. No waiver is suggested for them, because nothing was checked there."""
+        """The hosts on which a blocking assertion could not be evaluated because their facts are missing.
+
+        The report suggests no waiver in that case, because nothing was checked on those hosts.
+        """
         return sorted(
             {
                 str(host)
@@ -86,7 +90,7 @@ def unknown_ids(gates: Sequence[Gate], waivers: Iterable[Waiver], version: str) 
 
         ours = {check.id for check in REGISTRY.values() if check.place != ASSERTION}
         if waiver.check in ours:
-            # This waiver applies to preflight and verify.
+            # The waiver names one of this collection's own checks, so it is valid for preflight and verify.
             continue
         if waiver.check in fixed:
             mistakes.append(
@@ -107,11 +111,11 @@ def unknown_ids(gates: Sequence[Gate], waivers: Iterable[Waiver], version: str) 
 
 
 def decide(gates: Iterable[Gate], waivers: Iterable[Waiver], told: Told | None = None) -> Decision:
-    """Match failing checks with waivers.
+    """Match Kubespray's failing assertions (`gates`) with the user's waivers.
 
-    ignore_assert_errors is a single switch, so waiving one failure disables all of Kubespray's checks. Checks that
-    cannot be evaluated before the run must then be waived by name too. Checks that ignore the switch ("fixed") cannot
-    be waived; if one of them is unknown, Kubespray still runs it.
+    Kubespray has only one switch, ignore_assert_errors, so waiving one failure disables all of its assertions. Those
+    that cannot be evaluated before the run must then be waived by name too. Assertions that ignore the switch ("fixed")
+    cannot be waived; if the result of one is unknown, Kubespray still runs it.
     """
     every = list(gates)
     gates = [gate for gate in every if not gate["fixed"]]
@@ -119,7 +123,8 @@ def decide(gates: Iterable[Gate], waivers: Iterable[Waiver], told: Told | None =
     decision = Decision(unknown=sum(gate["state"] == UNKNOWN for gate in gates))
     decision.blocking += [gate for gate in every if gate["fixed"] and gate["state"] == FAILS]
     failing = [gate for gate in gates if gate["state"] == FAILS]
-    # If nothing fails, the switch stays off and Kubespray runs the unknown checks itself.
+    # Assertions with an unknown result need a waiver only if another one fails. Otherwise ignore_assert_errors stays
+    # false, and Kubespray runs them itself.
     asked = [*failing, *(gate for gate in gates if failing and gate["state"] == UNKNOWN)]
     for gate in asked:
         waiver = _waiver(gate, waivers) if gate["waivable"] else None
@@ -130,7 +135,8 @@ def decide(gates: Iterable[Gate], waivers: Iterable[Waiver], told: Told | None =
     found = {check for _host, check in told or ()}
     for waiver in waivers:
         named = [gate for gate in gates if _names(waiver, gate)]
-        # Preflight's findings count too. If preflight did not run, a waiver of a preflight check may still be needed.
+        # A waiver is unneeded only if preflight found nothing for its check either. If preflight did not run (`told` is
+        # None), that is unknown, so a waiver of a preflight check is not reported.
         known = told is not None or not any(map(_is_ours, named))
         silent = not any(gate["state"] in (FAILS, UNKNOWN) for gate in named)
         if named and known and silent and waiver.check not in found and not _is_permanent(waiver):
@@ -139,7 +145,7 @@ def decide(gates: Iterable[Gate], waivers: Iterable[Waiver], told: Told | None =
 
 
 def extra_var_error(given: object, decision: Decision) -> str:
-    """Return the error for passing ignore_assert_errors as an extra variable, which would override the decision.
+    """Return the error for passing ignore_assert_errors with -e, which would override the value set from waivers.
 
     `given` is the value of the extra variable.
     """
@@ -181,7 +187,10 @@ def _names(waiver: Waiver, gate: Gate) -> bool:
 
 
 def _is_permanent(waiver: Waiver) -> bool:
-    """Return whether the waiver is a permanent setting (allow_even_etcd or k8n_checks), never reported as unneeded."""
+    """Return whether the waiver comes from allow_even_etcd or k8n_checks.
+
+    Those are permanent settings, so such a waiver is never reported as unneeded.
+    """
     return waiver is BY_INVENTORY or waiver.hosts is not None
 
 

@@ -176,7 +176,8 @@ _WORDS = {
     ),
 }
 
-# Short names for the assertions that no preflight check covers. Any other assertion is named after its task.
+# Declare a check, and thereby a short name, for each of these Kubespray assertions, which no preflight check covers. An
+# assertion that no check mentions gets its name from its task.
 CHECKS = tuple(
     Check(name, title, "block", Stage.INVENTORY, ASSERTION, kubespray=(assertion,))
     for name, title, assertion in (

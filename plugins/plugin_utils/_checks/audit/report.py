@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Convert the audit to plain data, which a task can return and register."""
+"""Convert the predicted results of Kubespray's assertions to plain data, which a task can return."""
 
 from __future__ import annotations
 
@@ -63,8 +63,8 @@ def _gate(gate: Gate, flow: Flow, findings: Findings) -> dict[str, Any]:
                 "hosts": hosts,
                 "expression": verdict.expression,
                 "variables": dict(verdict.values),
-                # A deprecated alias of "variables". It has no deprecation tag, which would trigger a warning whenever
-                # the audit is passed to kubespray_decision.
+                # "values" is a deprecated alias of "variables". It is not tagged as deprecated, because the tag would
+                # trigger a warning whenever this result is passed to the kubespray_decision action.
                 "values": dict(verdict.values),
                 "message": verdict.message,
             }

@@ -88,7 +88,8 @@ def _headline(gates: Sequence[Gate], version: str) -> str:
         f"KUBESPRAY'S OWN CHECKS: Kubespray {version} has {len(switched)} that ignore_assert_errors would switch "
         f"off. {_counted(switched)}."
     )
-    # Older reports and older Kubespray releases have no fixed gates.
+    # Mention the assertions that cannot be disabled only if there are any: older Kubespray releases and older audit
+    # results have none.
     return (
         f"{text} Of the {len(fixed)} that cannot be disabled, {_counted(fixed, name_unknown=False)}."
         if fixed
@@ -97,7 +98,10 @@ def _headline(gates: Sequence[Gate], version: str) -> str:
 
 
 def _counted(gates: Sequence[Gate], name_unknown: bool = True) -> str:
-    """Summarize how many gates are in each state. Pass name_unknown=False for gates that cannot be waived."""
+    """Summarize how many of Kubespray's assertions pass, fail, do not apply or cannot be evaluated.
+
+    If `name_unknown` is true, the last group is also listed by name, so that the user can waive them.
+    """
     count = {
         state: sum(gate["state"] == state for gate in gates)
         for state in (PASSES, NOT_RUN, FAILS, UNKNOWN)
@@ -142,7 +146,7 @@ def _end(decision: Decision, refused: bool) -> str:
 
 
 def _faults(gates: Iterable[Gate]) -> list[list[Gate]]:
-    """Group the gates by name, so that assertions covered by the same check form one report entry."""
+    """Group Kubespray's assertions by name, so that those covered by the same check form one report entry."""
     found: dict[str, list[Gate]] = {}
     for gate in gates:
         found.setdefault(name(gate), []).append(gate)
@@ -173,7 +177,7 @@ def _entry(label: str, gates: Sequence[Gate], width: int, told: Told) -> list[st
 
 
 def _not_told(gate: Gate, told: Told) -> list[dict[str, Any]]:
-    """Return the gate's failures, without the hosts that preflight already reported."""
+    """Return the failures of a Kubespray assertion, without the hosts for which preflight already reported it."""
     return [
         {**failure, "hosts": [each for each in failure["hosts"] if not _is_told(gate, each, told)]}
         for failure in gate["failures"]
@@ -181,7 +185,10 @@ def _not_told(gate: Gate, told: Told) -> list[dict[str, Any]]:
 
 
 def _is_told(gate: Gate, host: Any, told: Told) -> bool:
-    """Return whether preflight already reported this failure for `host` (for a run_once gate, for any host)."""
+    """Return whether preflight already reported this assertion's failure for `host`.
+
+    For a run_once assertion, a report for any host counts.
+    """
     if gate["once"]:
         return any(check == name(gate) for _place, check in told)
     return (str(host), name(gate)) in told

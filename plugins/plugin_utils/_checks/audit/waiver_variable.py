@@ -29,10 +29,10 @@ display = Display()
 def read(
     loader: Any, templar: Any, variables: Mapping[str, Any]
 ) -> tuple[list[_waivers.Waiver], list[str]]:
-    """Return the waivers that are valid today, and an error message for each invalid or expired one.
+    """Parse k8n_waivers. Return the waivers that are valid today, and an error for each invalid or expired one.
 
-    The variable is read directly, not through a "{{ k8n_waivers }}" task argument: before ansible-core 2.19, that turns
-    a list with an unquoted date into one string.
+    The variable is read from `variables`, not through a "{{ k8n_waivers }}" task argument: before ansible-core 2.19,
+    such a template turns a list with an unquoted date into one string.
     """
     try:
         value = _native(templar).template(variables.get(_waivers.VARIABLE))
@@ -51,7 +51,7 @@ Reader = Callable[[str], object]
 
 
 def readers(action: ActionBase, variables: Mapping[str, Any]) -> Callable[[str], Reader]:
-    """Return a function that maps a host name to a reader of that host's templated variables.
+    """Return a function with which `readers(...)(host)(name)` gives the templated value of a host's variable.
 
     The variables are those that a task of this play sees, without facts, so a host cannot influence them.
     """
@@ -121,7 +121,10 @@ def by_inventory(
 
 
 def differing(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Return an error if k8n_waivers differs between hosts: ignore_assert_errors applies to all of them."""
+    """Return an error if k8n_waivers differs between hosts.
+
+    Waivers set Kubespray's ignore_assert_errors, which has one value for all hosts.
+    """
     values = [(host, hostvars[host].get(_waivers.VARIABLE)) for host in hosts]
     for host, value in values:
         if value != values[0][1]:

@@ -172,7 +172,7 @@ class _Entry:
         if isinstance(value, str) and _DAY.fullmatch(value.strip()):
             try:
                 return datetime.date.fromisoformat(value.strip())
-            except ValueError:  # such as 2026-02-30
+            except ValueError:  # a well-formed but impossible date, such as 2026-02-30
                 pass
         self._wrong(f"{self.place}.until", value, "a date such as 2026-12-31")
         return None

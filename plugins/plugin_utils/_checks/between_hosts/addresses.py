@@ -138,7 +138,8 @@ def _not_set(node: Node) -> Iterator[Finding]:
                     f"traffic. The host also has {some(others)}.",
                     f"{fix} If the node is already deployed, use its current address.",
                 )
-        # With no default route and no address in the inventory, default_route_missing already blocks.
+        # Skip a host that has neither a default route nor ip or ip6 in the inventory: the check default_route_missing
+        # already blocks it.
         elif found(network, "default") or node.variables.keys() & _IP.values():
             yield (block if family == node.families[0] else warn)(
                 "ip_not_set",
@@ -149,7 +150,10 @@ def _not_set(node: Node) -> Iterator[Finding]:
 
 
 def _other_networks(network: Mapping[str, Any], address: str) -> list[str]:
-    """Return the host's addresses in other networks, which might be the intended node network."""
+    """Return the host's addresses that are in other networks than `address`.
+
+    The user may have meant one of them to be the node address.
+    """
     chosen = ipaddress.ip_address(address)
     others = []
     for interface in subnets.host_interfaces(network):
@@ -191,7 +195,10 @@ def _shared_addresses(nodes: Mapping[str, Node]) -> Iterator[tuple[str, Finding]
 
 
 def _is_one_machine(nodes: list[Node]) -> bool:
-    """Return whether the nodes are the same machine. machine_id_duplicate reports that; a new ip would not help."""
+    """Return whether these inventory hosts are really one machine, with the same boot ID and interfaces.
+
+    The check machine_id_duplicate reports that case. Advice to change their `ip` would not help.
+    """
     first, *rest = (
         (found(node.probed, "identity", "boot_id"), found(node.probed, "network", "interfaces"))
         for node in nodes

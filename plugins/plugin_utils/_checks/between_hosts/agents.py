@@ -39,21 +39,22 @@ def remote_command(python: str, through_sudo: bool) -> str:
 
 
 class Agent:
-    """The connection to one agent.
+    """The SSH connection to the network test agent, a small Python program that runs on one host.
 
     Methods raise AgentError if no valid response arrives in time; the agent is then unusable.
     """
 
     def __init__(self, command: Sequence[bytes]) -> None:
         """Start the ssh process that runs the agent. Raises AgentError."""
-        # Use one socket pair per direction. If the peer closes a bidirectional socket with input still unread, its last
-        # output is lost, and that output explains why it closed.
+        # Use separate socket pairs for ssh's stdin and stdout. With a single one, ssh's last output would be lost if it
+        # exited with input still unread, and that output explains why it exited.
         try:
             self._input, stdin = socket.socketpair()
             self._output, stdout = socket.socketpair()
         except OSError as exc:
             raise AgentError(f"cannot start ssh: {exc.strerror}") from exc
-        # Never written to. The reference keeps the read side of the connection open.
+        # asyncio returns this writer together with the reader of ssh's output. Nothing is written to it, but dropping
+        # the reference would close the socket.
         self._writer: asyncio.StreamWriter | None = None
         self._input.setblocking(False)
         self._output.setblocking(False)
@@ -75,7 +76,10 @@ class Agent:
     async def greet(
         self, source: bytes, first: Mapping[str, Any], timeout: float
     ) -> answers.Greeting:
-        """Send the agent's source code and first command, and wait for the greeting that echoes the token."""
+        """Send the agent its source code and its `first` command, and return the agent's greeting.
+
+        The greeting is recognized among other login output because it repeats first["token"].
+        """
         try:
             return await asyncio.wait_for(self._greet(source, first), timeout)
         except asyncio.TimeoutError as exc:
@@ -120,7 +124,7 @@ class Agent:
         return answers.decode(line)
 
     async def _send(self, data: bytes) -> None:
-        # If the process has exited, the next read returns its error message.
+        # Ignore a write error. It means that ssh has exited, and the next read returns ssh's more useful error message.
         with contextlib.suppress(BrokenPipeError, ConnectionResetError):
             await asyncio.get_running_loop().sock_sendall(self._input, data)
 

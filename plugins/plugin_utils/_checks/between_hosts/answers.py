@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Validate and parse agent responses, which are untrusted: a host may be broken or hostile."""
+"""Validate and parse the responses of the network test agents. A host may be broken or hostile."""
 
 from __future__ import annotations
 
@@ -39,9 +39,10 @@ class Greeting:
 
 @dataclass(frozen=True)
 class Listening:
-    """The response to `listen`: the state of each requested port, in order, and two kernel-assigned spare ports.
+    """An agent's response to the command `listen`.
 
-    A spare port is 0 if it could not be opened.
+    `states` has the state of each requested port, in order. The spare ports are two additional listeners on ports that
+    the kernel chose, for latency and MTU tests; each is 0 if it could not be opened.
     """
 
     states: tuple[str, ...]
@@ -156,7 +157,7 @@ def _word(value: Any) -> str:
 
 
 def _number(value: Any) -> float:
-    # NaN fails the range comparison too.
+    # The range test also rejects NaN, for which every comparison is false.
     if (
         isinstance(value, bool)
         or not isinstance(value, (int, float))

@@ -37,12 +37,12 @@ def check(
     inventory: Mapping[str, addresses.Node] | None = None,
     control_plane: Sequence[str] = (),
 ) -> dict[str, Any]:
-    """Return the result of between_check.
+    """Compare the hosts' data with each other, and return the result of the between_check action.
 
     `found` is the result of known(), and `settings` that of kubespray_settings. `nodes` is the number of hosts that get
     a pod CIDR. `others` are the addresses of cluster hosts that are not in `found`. `inventory` has the hosts whose
-    addresses and names are compared. `control_plane` is empty in a batch run, which defers the checks in
-    first_install.py until the batches are merged.
+    addresses and names are compared. `control_plane` names the control plane hosts. A run that checks only one batch of
+    hosts passes none, which postpones the checks in first_install.py until the batches are merged.
     """
     network = settings.get("network")
     judged = {host: Judged() for host in found}

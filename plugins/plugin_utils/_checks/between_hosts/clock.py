@@ -32,7 +32,8 @@ CHECKS = (
         escalates=True,
     ),
 )
-# etcd warns at one second of offset between members. At minutes, newly issued certificates are not yet valid.
+# The clock offsets at which the check warns and blocks. etcd itself warns at one second between members, and an offset
+# of minutes makes a host reject newly issued certificates as not yet valid.
 THRESHOLDS = {"clock_offset_seconds": 0.5, "clock_offset_block_seconds": 60.0}
 _FIX = Fix(
     "Install a time service, such as systemd-timesyncd or chrony, with NTP servers that this host can reach. Then "
@@ -53,17 +54,20 @@ class Clock:
 
 
 def read(exchanges: Sequence[Exchange]) -> Clock:
-    """Estimate the offset from the fastest exchange. The uncertainty is half of its round-trip time."""
+    """Estimate a host's clock offset from the time query with the shortest round trip.
+
+    The uncertainty is half of that round-trip time.
+    """
     best = min(exchanges, key=lambda each: each.received - each.sent)
     half = (best.received - best.sent) / 2
     return Clock(best.remote - best.sent - half, half)
 
 
 def median(clocks: Mapping[str, Clock]) -> float:
-    """Return the median offset in seconds, which is the reference for all hosts.
+    """Return the median of the hosts' clock offsets in seconds. Each host is compared with this value.
 
-    With an even number of hosts, the control node's clock is included. The median is then a real clock, and with two
-    hosts it shows which one is wrong.
+    With an even number of hosts, the control node's clock (offset 0) is added. The median is then the offset of one
+    actual clock instead of an average, so that of two hosts only the wrong one is reported.
     """
     offsets = [clock.offset for clock in clocks.values()]
     return statistics.median(offsets if len(offsets) % 2 else [*offsets, 0.0])

@@ -30,7 +30,10 @@ from .names import listed, texts
 
 @dataclass(frozen=True)
 class _Kind:
-    """A kind of identifier that should be unique per host. `key` is its key in host.identity."""
+    """A kind of identifier that should be unique per host, such as the machine-id.
+
+    `key` is its key in the "identity" data that node_probe collects on a host.
+    """
 
     check: Check
     key: str
@@ -143,7 +146,10 @@ _SHARED_MAC = re.compile(r"ee:ee:ee:ee:ee:ee|00:00:5e:00:0[12]:[0-9a-f]{2}", re.
 def judge(
     identities: Mapping[str, Mapping[str, Any] | None],
 ) -> Iterator[tuple[str, Finding]]:
-    """Yield (host, finding) pairs. `identities` maps each host to its host.identity, or None if unknown."""
+    """Yield (host, finding) for identifiers that several hosts share.
+
+    `identities` maps each host to the "identity" data from node_probe, or to None if that is missing.
+    """
     if len(identities) < 2:
         for host in identities:
             for check in CHECKS:

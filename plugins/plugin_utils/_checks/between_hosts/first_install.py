@@ -5,9 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Raise other checks' warnings to blocking findings, depending on the state of the control plane hosts.
+"""Turn two warnings of other checks into blocking findings, if the state of the control plane hosts warrants it.
 
-Those checks see only one host or only the inventory, so they can only warn.
+They concern the Calico pool and the API load balancer. The original checks see only the inventory or a single host,
+which is not enough to be certain.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ def calico_pools(
 ) -> Iterator[Finding]:
     """Block on a Calico pool outside the pod subnet, but only before the first installation.
 
-    Kubespray compares the two only when it creates the pool.
+    Kubespray rejects such a pool only when it creates it, so an installed cluster is not affected.
     """
     if {found(probed, host, "kubeadm", "ran") for host in control_plane} != {False}:
         return
@@ -61,7 +62,8 @@ def load_balancer(
     if any(each.get("state") == "open" for each in endpoints.values()):
         reason = "although other hosts connect to it"
     elif any(each.get("keepalived") for each in endpoints.values()):
-        # Do not block an installed cluster either: a run may be needed to restore its API servers.
+        # The virtual IP may be down only because no API server runs. Do not block, even for an installed cluster, where
+        # this run may be what restores the API servers.
         return
     elif all(endpoints.get(host) for host in control_plane):
         reason = "and no keepalived in the cluster manages its address"

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Measure the network between hosts with an agent on each.
+"""Measure the network between hosts, by running a small Python program (the agent) on each over SSH.
 
-Agents on hubs (control plane and etcd hosts) run throughout; agents on workers run in batches.
+The agents on control plane and etcd hosts, called hubs, run throughout. The agents on workers run in batches.
 """
 
 from __future__ import annotations
@@ -35,11 +35,12 @@ from .plan import Pair, Peer, Port
 # and an SSH login.
 _BATCH = 200
 _STARTS = 32
-# File descriptors reserved for other uses when the open file limit is low.
+# File descriptors that the control node keeps for other purposes when it computes how many agents fit in its open file
+# limit.
 _OTHER_FILES = 64
 _EXCHANGES = 5
 _SAMPLES = 5
-# Long enough for TCP to retransmit a lost SYN, which happens after one second.
+# The timeout of one connection attempt. It lets TCP retransmit a lost SYN, which happens after one second.
 _CONNECT_SECONDS = 2.5
 # An agent exits after this long without a command, in case the connection to the control node was silently lost.
 _IDLE_SECONDS = 240
@@ -84,10 +85,10 @@ class Measured:
 def measure(
     peers: Sequence[Peer], ports: list[Port], neighbours: int, timeout: float, source: bytes
 ) -> Measured:
-    """Measure ports, latency, MTU and clocks between the peers.
+    """Measure ports, latency, MTU and clocks between the hosts in `peers`.
 
-    Each worker is tested against `neighbours` hubs and as many other workers. `timeout` is the time in seconds that an
-    agent may take to start, and `source` is the agent's source code.
+    Each worker is tested against `neighbours` control plane or etcd hosts, and against as many other workers. `source`
+    is the code of the test agent that runs on each host, and `timeout` is how many seconds it may take to start.
     """
     run = _Run(Measured({peer.name: peer for peer in peers}, ports), neighbours, timeout, source)
     asyncio.run(_unless_orphaned(run.all()))
@@ -149,12 +150,12 @@ class _Run:
             await end(self._agents.values())
 
     def _alive(self, names: Iterable[str]) -> list[str]:
-        # Also skip hosts lost in an earlier batch, to avoid waiting for their timeout again.
+        # Leave out hosts whose agent failed in an earlier batch of workers, to avoid waiting for their timeout again.
         lost = self.found.lost
         return [name for name in names if name in self.found.addresses and name not in lost]
 
     async def _start(self, name: str) -> None:
-        """Start the host's agent, read its clock and open its listeners, or record the host as lost."""
+        """Start the test agent on a host, read its clock and open its ports. Record a failure in `lost`."""
         async with self._starts:
             with _recording_loss(self.found.lost, name):
                 try:
@@ -205,7 +206,7 @@ class _Run:
         await _together(self._ask(source, each) for source, each in targets.items())
 
     def _reaches_itself(self, source: str, target: str) -> bool:
-        """Return whether the source also has the target's address, so that its own agent would respond."""
+        """Return whether the host `source` has the same address as `target`, so that a probe would reach itself."""
         own = self.found.peers[source].bind or self.found.greetings[source].address
         return self.found.addresses[target] == own
 
@@ -224,7 +225,7 @@ class _Run:
             found = answers.probed(await self._agents[source].ask(command, bound), counts)
             for target, (_each, ports), each in zip(targets, asked, found, strict=True):
                 pair = (source, target)
-                # Not strict: the results may end with the spare port, which is not a cluster port.
+                # The lengths may differ: the results can end with one for an extra port that only measures latency.
                 self.found.results[pair] = dict(zip(ports, each.ports, strict=False))
                 if each.round_trips:
                     self.found.round_trips[pair] = each.round_trips
@@ -237,7 +238,8 @@ class _Run:
         ports, words = [], []
         for port in plan.wanted(peers[source], peers[target], self.found.ports):
             state = states.get(_offered(states, port), "")
-            # A port in use by another process can be tested only over TCP: only an agent echoes UDP packets.
+            # Test a port if our agent listens on it. If another process does, test it only for TCP: a UDP test needs
+            # the agent to echo the packet.
             if state == "listening" or (state == "in_use" and port.protocol == plan.TCP):
                 ports.append(port)
                 words.append([port.protocol, port.number, state == "listening"])
@@ -257,7 +259,10 @@ class _Run:
 
 
 def _offered(states: Mapping[Port, str], port: Port) -> Port:
-    """Return the offered port with the same protocol and number as `port`; two groups may need the same one."""
+    """Return the key of `states` that has the same protocol and number as `port`.
+
+    The two may differ in other fields, because several groups can need the same port.
+    """
     return next((each for each in states if each.key == port.key), port)
 
 
@@ -270,12 +275,12 @@ def _batch(hubs: int) -> int:
 
 @contextlib.contextmanager
 def _recording_loss(lost: dict[str, str], name: str) -> Iterator[None]:
-    """Record the host as lost if the block raises, so that the other hosts are still measured."""
+    """If the `with` body raises, store the reason in lost[name] instead of aborting the test of the other hosts."""
     try:
         yield
     except AgentError as exc:
         lost[name] = str(exc)
-    except Exception as exc:  # a bug of ours must not abort the other hosts
+    except Exception as exc:  # even a bug in this code must affect only this host
         lost[name] = f"{CRASH}{describe(exc)}"
 
 

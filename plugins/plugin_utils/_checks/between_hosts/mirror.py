@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Check that an offline mirror has every file and image that Kubespray downloads. One host checks for all."""
+"""Check that an offline mirror has every file and image that Kubespray downloads.
+
+Only one host contacts the mirror, on behalf of the whole cluster.
+"""
 
 from __future__ import annotations
 
@@ -79,7 +82,7 @@ def wants(downloads: Mapping[str, Any], machines: Iterable[str]) -> dict[str, An
 
 
 def fingerprint(wants: Mapping[str, Any]) -> str:
-    """Return a hash that identifies the request, to recognize a repeated one."""
+    """Return a hash of the files and images to check, by which proven() recognizes a repeated request."""
     return hashlib.sha256(json.dumps(wants, sort_keys=True).encode()).hexdigest()
 
 
@@ -132,8 +135,8 @@ def judge(
     if not wants["images"]:
         yield Skipped("mirror_image_missing", "No image comes from registry_host.")
     optional = {each["name"] for each in wants["images"] if each.get("optional")}
-    # An unreachable server or a missing file is only unknown here: download_unreachable and registry_unreachable report
-    # them on each affected host.
+    # Report an unreachable server or a missing file as unknown and not as a problem, because download_unreachable and
+    # registry_unreachable already report them on each affected host.
     for check, entries, silent, wrong in (
         (
             "mirror_file_wrong",

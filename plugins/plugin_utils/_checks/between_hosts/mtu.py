@@ -45,8 +45,8 @@ def judge(
         if sum(map(network.is_short, paths.values())) == 1
         and any(mtu.largest and not network.is_short(mtu) for mtu in paths.values())
     }
-    # Targets that are the bottleneck: large packets from all their sources fail to arrive, and there are either several
-    # sources or a single one that reaches its other targets.
+    # Find the targets that are themselves the bottleneck: large packets reach them from no source. If only one source
+    # was tested, it must reach its other targets, or the fault could be its own.
     narrow = {
         target: sources
         for target, sources in by_target.items()
@@ -109,7 +109,10 @@ class _Network:
         return self.pods + self.overhead if self.pods else mtu.interface or 0
 
     def problem(self, how: str, short: Mapping[str, Mtu]) -> Problem:
-        """Return the warning for the paths in `short`, keyed by the other host. `how` words the direction."""
+        """Return the warning about paths with too small an MTU. `short` maps the host at the other end to its result.
+
+        `how` is the phrase for the direction, such as "do not reach this host from".
+        """
         largest, wanted = min((mtu.largest or 0, self._wanted(mtu)) for mtu in short.values())
         why = "the MTU of the interface"
         if self.pods:

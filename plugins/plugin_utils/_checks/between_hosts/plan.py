@@ -62,7 +62,8 @@ class Peer:
 
     `bind` is the address that it listens on, and `address` the one that other hosts connect to. If the inventory sets
     neither, the address of the default route is used, or `fallback` if there is no such route. `command` starts the
-    agent. `drops` pairs each (protocol, number) that the host's firewall may block with the location of those rules.
+    test agent on it. `drops` lists the ports that its firewall may block, each as ((protocol, number), the firewall
+    chain or zone with that rule).
     """
 
     name: str
@@ -75,7 +76,7 @@ class Peer:
 
     @property
     def is_hub(self) -> bool:
-        """Whether the host runs the control plane or etcd. Every hub is tested against every other hub."""
+        """Whether the host runs the control plane or etcd. The network test covers every pair of such hosts."""
         return bool(self.groups & HUB_GROUPS)
 
 
@@ -92,7 +93,7 @@ def read_ports(settings: Mapping[str, Any]) -> list[Port]:
             mistakes.append(f"{where} is {show(entry)}; it must be a dictionary")
             continue
         if entry.get("from") is None:
-            # The port is only used locally.
+            # No other host connects to this port, so there is nothing to test.
             continue
         number, protocol = entry.get("port"), entry.get("protocol")
         if not isinstance(number, int) or isinstance(number, bool) or not 0 < number < 65536:
@@ -133,14 +134,15 @@ def _once(ports: Iterator[Port]) -> list[Port]:
 
 
 def hub_pairs(hubs: Sequence[str]) -> list[Pair]:
-    """Return every ordered (source, target) pair of hubs."""
+    """Return every ordered (source, target) pair of the given hosts."""
     return [(source, target) for source in hubs for target in hubs if source != target]
 
 
 def worker_pairs(workers: Sequence[str], hubs: Sequence[str], neighbours: int) -> list[Pair]:
-    """Pair each worker with `neighbours` hubs in both directions, and with the next `neighbours` workers in a ring.
+    """Return the (source, target) pairs that test the workers. `hubs` are the control plane and etcd hosts.
 
-    Each worker is thus probed by as many hosts as it probes. Hubs are assigned round-robin.
+    Each worker is paired with `neighbours` hubs, assigned round-robin, in both directions. It also probes the next
+    `neighbours` workers in a ring, so it is probed by as many hosts as it probes.
     """
     pairs: list[Pair] = []
     for place, worker in enumerate(workers):

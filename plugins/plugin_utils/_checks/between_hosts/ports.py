@@ -51,9 +51,9 @@ _MOST_ADDRESSES = 4
 
 
 def judge(name: str, measured: Measured, isolated_hosts: Collection[str]) -> Iterator[Finding]:
-    """Yield the port findings for the host `name`, whose agent must have started.
+    """Yield the findings about blocked ports on the host `name`, whose test agent must have started.
 
-    `isolated_hosts` is the result of cut_off().
+    `isolated_hosts` are the hosts that could reach no other host (see cut_off()).
     """
     if not measured.ports:
         yield Skipped(
@@ -68,7 +68,7 @@ def judge(name: str, measured: Measured, isolated_hosts: Collection[str]) -> Ite
     yield from _untested(states)
     if name in isolated_hosts:
         yield _cut_off(name, measured)
-    # Use inventory order, not the order of the responses.
+    # List the sources in inventory order, so that the message does not depend on which host responded first.
     tried = {
         source: measured.results[source, name]
         for source in measured.peers
@@ -103,9 +103,9 @@ def _untested(states: dict[Port, str]) -> Iterator[Finding]:
 
 
 def cut_off(measured: Measured) -> set[str]:
-    """Return the hosts that reached no port on any target, although other hosts reached those targets.
+    """Return the hosts that could not reach any port on any target, although other hosts reached those targets.
 
-    The fault is then on the source's side.
+    The fault then lies with the returned host and not with its targets.
     """
     reached = {
         target
@@ -145,10 +145,11 @@ def _cut_off(name: str, measured: Measured) -> Problem:
 
 
 def _blocked(tried: dict[str, dict[Port, str]]) -> Iterator[tuple[str, list[Port], list[str]]]:
-    """Group the failed probes as (result, ports, sources). Not every source in a group needs every port in it.
+    """Group the failed probes of one target host, and yield (kind of failure, ports, source hosts) for each group.
 
-    Ports that failed in the same way for all of their sources form one group, as they probably share a cause. Other
-    ports are grouped by their exact set of failing sources.
+    Ports that failed in the same way from all hosts that tried them form one group, because they probably share a
+    cause; not every source in that group tried every port. Other ports are grouped by their exact set of failing
+    sources.
     """
     by_port: dict[Port, dict[str, str]] = {}
     for source, results in tried.items():
@@ -204,7 +205,8 @@ def _fix(name: str, measured: Measured, ports: Sequence[Port], sources: Sequence
         if key in keys and firewall_commands.covers(place, addresses)
     }
     firewall = measured.greetings[name].firewall
-    # A firewall is active, but its rules may have been unreadable without root.
+    # No blocking rule is known, but a firewall is active. Its rules may have been unreadable without root, so suggest
+    # commands for it anyway.
     if not places and firewall:
         places = {Place(firewall): None}
     origins = _origins(addresses)

@@ -70,12 +70,14 @@ def report(
         if name in measured.addresses and (name not in lost or name in sources):
             judged.add(mtu.CHECKS, paths.get(name, ()))
         else:
-            # A host that was lost after its agent started still has clock and port results, but no MTU results.
+            # A host whose agent failed after it had started still has clock and port results. Only its MTU check is
+            # unknown.
             missing += mtu.CHECKS
         reason = f"The network between this host and the others was not tested: {lost.get(name)}."
         judged.add(missing, (Unknown(check.id, reason) for check in missing))
         if lost.get(name, "").startswith(CRASH):
-            # Even if its own ports were tested, it has not tested those of the other hosts.
+            # The crash also affects the port check: even if this host's ports were tested, it has not tested those of
+            # the other hosts.
             affected = dict.fromkeys([*missing, *ports.CHECKS])
             *_unknown, problem = crashed(affected, lost[name].removeprefix(CRASH))
             judged.add((), [problem])
@@ -96,9 +98,9 @@ def report(
 
 
 def thresholds(given: Mapping[str, Any]) -> tuple[dict[str, float], list[str]]:
-    """Return the thresholds with the user's overrides applied, and an error for each invalid override.
+    """Return the clock thresholds with the user's values in `given` applied, and an error for each invalid value.
 
-    Overrides for other checks are ignored.
+    Thresholds in `given` that belong to other checks are ignored.
     """
     values, mistakes = dict(THRESHOLDS), []
     for name in THRESHOLDS.keys() & given.keys():

@@ -28,7 +28,8 @@ CHECKS = (
         BETWEEN,
     ),
 )
-# etcd recommends a heartbeat interval of 0.5 to 1.5 round trips, and an election timeout of at least 10.
+# The recommended election timeout, in round trips and in heartbeat intervals. etcd advises a heartbeat interval of 0.5
+# to 1.5 round trips, and an election timeout of at least 10 round trips.
 _ELECTION_ROUND_TRIPS = 10
 _ELECTION_HEARTBEATS = 10
 # The maximum election timeout that etcd accepts.

@@ -50,12 +50,16 @@ CHECKS = (
     ),
 )
 
-# kubeadm's MinimumAddressesInServiceSubnet: the DNS Service takes the tenth address.
+# The fewest addresses that kubeadm accepts in the service subnet (MinimumAddressesInServiceSubnet), because the DNS
+# Service takes the tenth address.
 _LEAST_SERVICES = 10
 
 
 def judge(settings: Mapping[str, Any] | None, nodes: int) -> Iterator[Finding]:
-    """Yield the findings. `settings` is "network" from kubespray_settings, and `nodes` is the node count."""
+    """Yield findings if the pod and service networks overlap or are too small for `nodes` nodes.
+
+    `settings` is the "network" value in the result of kubespray_settings.
+    """
     wanted = read(settings)
     pods = [each for each in wanted if each.check == "pod_network_overlap"]
     services = [each for each in wanted if each.check == "service_network_overlap"]

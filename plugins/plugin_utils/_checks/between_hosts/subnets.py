@@ -37,7 +37,8 @@ CHECKS = (
     ),
 )
 
-# Interfaces on which a running cluster puts its own pod and Service addresses and routes.
+# Matches the names of interfaces that a running cluster creates. Their addresses and routes are in the pod and service
+# networks by design, so they are not conflicts.
 _OWN = re.compile(
     r"(cali|lxc|veth|tap)[0-9a-f]{6,}|(vxlan|vxlan-v6|wireguard|wg-v6)\.cali(co)?|tunl0|flannel[.-].*|cni0|kube-ipvs0"
     r"|nodelocaldns|lxc_health|cilium_.*|kube-bridge|kube-dummy-if|tun-[0-9a-z]+|ovn0|genev_sys_\d+"
@@ -57,11 +58,11 @@ def judge(
     settings: Mapping[str, Any] | None,
     others: Iterable[str] = (),
 ) -> Iterator[tuple[str, Finding]]:
-    """Yield (host, finding) pairs.
+    """Yield (host, finding) for each host address or route that overlaps the pod or service network.
 
-    `networks` maps each host to its host.network. `settings` is "network" from kubespray_settings. `others` are the
-    addresses of cluster hosts that were not probed; they are slow to read, so they are read only if a route leads into
-    the pod subnet.
+    `networks` maps each host to the "network" data from node_probe. `settings` is the "network" value from
+    kubespray_settings. `others` yields the addresses of cluster hosts that were not probed. It is slow, so it is read
+    only if a route leads into the pod subnet.
     """
     wanted = read(settings)
     probed, remaining = _addresses(networks), cache(lambda: frozenset(others))
@@ -80,7 +81,7 @@ def judge(
         told.update((host, problem["id"]) for host in hosts)
         yield from ((host, problem) for host in hosts)
     for host, network in networks.items():
-        # Omit the Unknown if the check already found a problem on this host.
+        # Report a check as unknown on a host only if it has not already found an overlap there.
         for unknown in _unknown(network, wanted):
             if (host, unknown.id) not in told:
                 yield host, unknown
@@ -98,7 +99,7 @@ def _items(network: Mapping[str, Any] | None, key: str) -> list[Mapping[str, Any
 
 
 def host_interfaces(network: Mapping[str, Any] | None) -> list[Mapping[str, Any]]:
-    """The interfaces that the cluster has not created."""
+    """Return the host's network interfaces, except those that Kubernetes or its network plugin created."""
     return _items(network, "interfaces")
 
 
@@ -161,10 +162,11 @@ def _foreign_routes(
     is_node: Callable[[str], bool],
     calico: bool,
 ) -> Iterator[str]:
-    """The destinations of all routes except those that a CNI plugin without a tunnel sets to other nodes' pods.
+    """Yield the destinations of the host's routes, except the network plugin's routes to the pods of other nodes.
 
-    Such a route can outlive its node. It then still has Calico's protocol, or the same device and prefix length as
-    the routes to current nodes.
+    A plugin without a tunnel routes each node's pod CIDR via that node. Such a route can remain after the node is
+    removed; it is then recognized by Calico's route protocol, or by having the same device and prefix length as the
+    routes to current nodes.
     """
     pods = [each.network for each in wanted if each.check == "pod_network_overlap"]
     current, unexplained = set(), []

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Build each host's Peer, including the command that starts its agent, from node_probe and the inventory."""
+"""Describe each host for the network test: its addresses, and the command that starts the test agent on it."""
 
 from __future__ import annotations
 
@@ -30,7 +30,8 @@ class AgentUnavailableError(Exception):
     """No agent can be started on a host. The message gives the reason and is shown after "HOST: "."""
 
 
-# Maps (host name, shell command) to the local command that runs it on that host. Raises AgentUnavailableError.
+# A function of (host name, shell command) that returns the local command line which runs the shell command on that
+# host. It raises AgentUnavailableError if it cannot.
 Connect = Callable[[str, str], Sequence[bytes]]
 
 
@@ -53,7 +54,8 @@ def peer(
     sudo = found(probe, "sudo", "status") == "passwordless" and any(
         port.is_privileged for port in plan.offered(groups, ports)
     )
-    # Choose the address with Kubespray's precedence; only the ansible_host fallback is our addition.
+    # Choose the addresses in Kubespray's order of precedence: access_ip, ip, then the default route's address. Unlike
+    # Kubespray, fall back to ansible_host.
     stack = addresses.get("ipv4_stack")
     version = "" if stack is None or boolean(stack, strict=False) else "6"
     default = found(probe, "host", "network", "sources", f"ipv{version or 4}")

@@ -65,7 +65,7 @@ def places(
 
 def _state(path: Path, source: str) -> str:
     """Return why Ansible cannot use this file, regardless of precedence, or "" if it can."""
-    # Path.exists() would raise if permission is denied.
+    # Use os.path.exists(), because Path.exists() raises if permission is denied.
     if not os.path.exists(path):
         return _MISSING
     if source == "current directory" and path.parent.stat().st_mode & stat.S_IWOTH:
@@ -129,12 +129,15 @@ def check(found: Iterable[Place], neighbours: Mapping[str, Path]) -> list[Proble
 
 
 def _unread(found: Iterable[Place], neighbours: Mapping[str, Path]) -> tuple[Path, str] | None:
-    """Return (path, location) of the ignored ansible.cfg that the user most likely expects to be in effect.
+    """Find an ansible.cfg that Ansible ignores although the user probably expects it to be read.
 
-    Only the first candidate that exists is considered. Return None if it is in effect or already reported.
+    The directories in `neighbours` are searched first, then the current one, and only the first file found is
+    considered. Return its path and a phrase such as "beside the inventory", or None if that file is in effect or is
+    reported by another check.
     """
     here = [Path(place.path) for place in found if place.source == "current directory"]
-    # Files in the home and system directories are general defaults, so overriding them is expected.
+    # Do not report an ignored file in the home or system directory: those are general defaults, which users override on
+    # purpose.
     fallbacks = [
         Path(place.path)
         for place in found
@@ -174,7 +177,8 @@ def _not_read(path: Path, where: str, instead: str) -> Problem:
     if not os.access(path, os.R_OK):
         fix = "Make the file readable for this user, or remove it."
     elif path.parent.stat().st_mode & stat.S_IWOTH:
-        # Running from that directory would not help, because it is world-writable.
+        # Do not suggest running from the file's directory: Ansible ignores an ansible.cfg in a world-writable current
+        # directory.
         fix = Fix("To use this file, point ANSIBLE_CONFIG at it.", export)
     else:
         fix = Fix(

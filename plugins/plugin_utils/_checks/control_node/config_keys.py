@@ -21,7 +21,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 
 from .removed import REMOVED
 
-# Prefixes of user-named sections, whose definitions Ansible generates at run time.
+# Prefixes of sections that the user names, such as [galaxy_server.mine]. Ansible defines their keys only at run time,
+# so they are not checked.
 _DYNAMIC = ("galaxy_server.",)
 # Minimum similarity (0 to 1) for a suggestion. It is higher for sections, which share prefixes such as callback_.
 _SIMILAR, _SIMILAR_SECTIONS = 0.75, 0.85
@@ -102,10 +103,11 @@ def known(definitions: Mapping[str, Mapping[str, Any]]) -> list[Known]:
 
 @dataclass(frozen=True)
 class Knowledge:
-    """The sources of known keys. `at_once` is already loaded; the others are consulted only if it is not enough.
+    """The ways to find out which ansible.cfg keys are valid, from the cheapest to the most expensive.
 
-    `more` returns the keys of all plugins that ship with Ansible. `mentions(section, key)` returns whether any
-    installed plugin documents the section and, unless it is None, the key.
+    `at_once` lists the keys that Ansible has already loaded. `more()` returns the keys of all plugins that ship with
+    Ansible. `mentions(section, key)` returns whether any installed plugin documents the section and, unless it is None,
+    the key.
     """
 
     at_once: list[Known]
@@ -117,7 +119,7 @@ def check(path: Path, settings: Iterable[Setting], knowledge: Knowledge) -> list
     """Return a problem for each unknown key (with a suggested correction) and each deprecated key."""
     settings = list(settings)
     entries = knowledge.at_once
-    # A key that ansible-core deprecates may still be valid for a plugin.
+    # Load the keys of all plugins only if a key looks unknown or deprecated, because a plugin may still accept it.
     if _unknown(settings, entries) or _deprecated(path, settings, entries):
         entries = [*entries, *knowledge.more()]
     # Never suggest a deprecated key.
@@ -197,7 +199,11 @@ def _write(
     why: str = "",
     or_else: str = "",
 ) -> str:
-    """Advise using one of these keys, or removing the line if the file already sets one: Ansible rejects duplicates."""
+    """Return advice to replace a wrong key with one of the (section, key) pairs in `places`.
+
+    If the file already sets one of them, advise removing the wrong line instead, because Ansible rejects duplicate
+    keys.
+    """
     places = sorted(places)
     for section, key in places:
         if (section, key) in lines:

@@ -16,7 +16,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 
 from .config_keys import Known, Setting
 
-# Variables that a shell commonly sets on purpose: a virtual environment's collection paths, and output styling.
+# Environment variables that may override ansible.cfg without a warning, because users commonly set them on purpose: a
+# virtual environment's collection paths, and output styling.
 _FOR_ENVIRONMENT = frozenset(
     {
         "ANSIBLE_COLLECTIONS_PATH",
@@ -44,7 +45,10 @@ def overridden(
 
 
 def check_overridden(path: Path, overrides: Iterable[Mapping[str, str]]) -> list[Problem]:
-    """Return one warning that lists all overridden keys, except those overridden by _FOR_ENVIRONMENT."""
+    """Return one warning that lists the ansible.cfg keys overridden by environment variables.
+
+    The variables in _FOR_ENVIRONMENT are usually set on purpose, and are left out.
+    """
     texts = [
         f"{override['variable']} overrides [{override['section']}] {override['key']}"
         for override in overrides

@@ -52,14 +52,15 @@ class InForce:
         )
 
     def timeout(self, connection: Any, variables: Mapping[str, Any]) -> Value:
-        """Return the effective connection timeout: the ssh plugin's own if it applies, or else the global one.
+        """Return the effective connection timeout: the ssh plugin's option if it applies, or else Ansible's global one.
 
-        The global timeout reaches the ssh plugin as a keyword, which overrides the ssh timeout in ansible.cfg.
+        Ansible passes the global timeout to the plugin as a task keyword, which overrides the ssh plugin's timeout key
+        in ansible.cfg.
         """
         if connection.transport == "ssh":
             own = self._option(connection, "timeout", variables)
-            # Compare the values too: ansible-core 2.17 names the file as the origin even if the value is not from
-            # there.
+            # Do not rely on the reported origin alone: ansible-core 2.17 names ansible.cfg as the origin even if the
+            # effective value comes from elsewhere. So also require that the values match.
             value, origin = connection.get_option_and_origin("timeout")
             counts = value == own.value and not str(origin).startswith("keyword")
             if counts or origins.of_variable(own.origin):
@@ -77,8 +78,8 @@ class InForce:
     def _option(self, connection: Any, name: str, variables: Mapping[str, Any]) -> Value:
         value = connection.get_option(name)
         definition = C.config.get_configuration_definitions("connection", "ssh")[name]
-        # Look at the variables directly: ansible-core 2.17 does not report a variable as an option's origin, and
-        # comparing values would miss a variable with the same value as the file.
+        # Check whether one of the option's variables is set. ansible-core 2.17 does not report a variable as the
+        # origin, and comparing values would miss a variable that has the same value as ansible.cfg.
         by = [each["name"] for each in definition.get("vars") or () if each["name"] in variables]
         origin = f"var: {by[-1]}" if by else str(connection.get_option_and_origin(name)[1])
         return Value(value, origin, self._key(definition))

@@ -28,7 +28,7 @@ from ..model import Finding, Skipped, Unknown
 from ..probed import found
 from .values import NOT_SSH, Machine, Value
 
-# Warn only if the number of forks is off by at least this factor.
+# The checks forks_low and forks_high warn only if the forks differ from the recommended number by at least this factor.
 _FACTOR = 2
 
 # The ids of the checks that check() evaluates.
@@ -140,7 +140,7 @@ def _open_files(workers: int, machine: Machine) -> Iterator[Finding]:
         return
     fits = _by_files(limit)
     if machine.most_files is not None and machine.most_files < wanted:
-        # ulimit cannot exceed the hard limit.
+        # The hard limit is too low, so suggesting `ulimit -n` would not work.
         fix = f"Give this user a hard limit of {wanted} open files (nofile in /etc/security/limits.conf)"
     else:
         fix = Fix(
@@ -181,13 +181,14 @@ def _sshd(
     is_low: Callable[[int], bool],
     forks: Value,
 ) -> Iterator[Finding]:
-    """Check that sshd on the delegation hosts accepts all workers at once.
+    """Check that sshd accepts all Ansible workers at once on the hosts to which Kubespray delegates tasks.
 
-    `probes` holds the results of those hosts. `is_low(n)` returns whether n forks would trigger forks_low.
+    `probes` holds the node_probe results of those hosts. `is_low(n)` returns whether n forks are so few that the check
+    forks_low would warn.
     """
 
     def fewer(number: int) -> str:
-        """Return the alternative advice to lower forks, or "" if that would trigger forks_low."""
+        """Return the advice to lower forks to `number` instead, or "" if the check forks_low would then warn."""
         if is_low(number):
             return ""
         change = Fix(forks.change_or_run_with("--forks", number)).text
@@ -229,7 +230,8 @@ def _startups(
     if short:
         least = min(short.values())
         if persistent:
-            # ssh reuses an existing master connection, but processes that start before it exists each open their own.
+            # MaxStartups matters even with connection reuse: ssh processes that start before the master connection
+            # exists each open their own.
             how = " may connect at once if no connection is open, as in a run with --limit"
             other = fewer(least)
         else:
@@ -267,7 +269,7 @@ def _timeout(probes: Mapping[str, object], timeout: Value) -> Iterator[Finding]:
     unknown = [host for host, probe in probes.items() if not found(probe, "latency", "timeouts")]
     for host, probe in probes.items():
         seconds = found(probe, "latency", "timeouts", "connection")
-        # 0 means no timeout.
+        # A timeout of 0 means no limit, so it is not too short.
         if isinstance(seconds, (int, float)) and 0 < seconds < settings.LEAST_TIMEOUT_SECONDS:
             origin = found(probe, "latency", "timeouts", "origin")
             short[host] = (seconds, str(origin))

@@ -22,7 +22,7 @@ from .config_keys import Knowledge, Known, known
 
 
 def knowledge() -> Knowledge:
-    """Return the key sources of the running Ansible process."""
+    """Return the means to look up which ansible.cfg keys the running Ansible and its plugins accept."""
     return Knowledge(_at_once(), _all_of_core, _mentions)
 
 
@@ -68,7 +68,10 @@ def _collections_keys() -> list[dict[str, set[str]]]:
 
 
 def documented_keys(text: str) -> dict[str, set[str]]:
-    """The ini keys in a plugin's source, by section. A key and its section share one list item."""
+    """Return the ini keys that a plugin's source documents, by section.
+
+    In Ansible's documentation format, `section:` and `key:` of one setting are in the same YAML list item.
+    """
     found: dict[str, set[str]] = {}
     for item in re.split(r"\n *- |\{", text):
         for section in re.findall(r"\bsection: *[\"']?([^\s\"',}]+)", item):

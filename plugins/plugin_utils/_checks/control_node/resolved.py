@@ -46,7 +46,9 @@ def check(
         return _evaluate(connection, variables, probes)
     except AnsibleError:
         raise  # an error in the user's variables or configuration, which Ansible explains
-    except Exception as exc:  # a bug while reading the settings that all checks share
+    except (
+        Exception
+    ) as exc:  # a bug in reading the settings, which makes every control node check unknown
         return {}, Judged().add(OF_CONTROLLER, crashed(OF_CONTROLLER, describe(exc)))
 
 

@@ -148,7 +148,10 @@ def _become_password(probes: Mapping[str, object]) -> Iterator[Finding]:
 
 
 def folders(inventories: Iterable[str], playbooks: Iterable[str]) -> dict[str, Path]:
-    """Return the inventory and playbook directories, by description. Users may expect an ansible.cfg there to apply."""
+    """Return the directories of the inventories and playbooks, keyed by a description such as "the inventory X".
+
+    Users often wrongly expect Ansible to read an ansible.cfg in these directories.
+    """
     found_in: dict[str, Path] = {}
     for what, sources in (("the inventory", inventories), ("the playbook", playbooks)):
         for source in sources:

@@ -26,7 +26,8 @@ from .values import NOT_SSH, Value, ssh_options
 
 _CHECKING, _KNOWN_HOSTS = "stricthostkeychecking", "userknownhostsfile"
 _HASH_LENGTH = 40
-# Stands in for Ansible's default control path, whose file name is a 10-character hash of host, port, user and more.
+# A template with the same length as Ansible's default control path, whose file name is a 10-character hash of the host,
+# port, user and more.
 _OWN_NAME = "%(directory)s/" + "x" * 10
 
 
@@ -116,7 +117,8 @@ def _control_path(ssh: Ssh, targets: Callable[[], list[Target]]) -> Iterator[Fin
                 "directory": ssh.control_path_dir.value
             }
         except (KeyError, TypeError, ValueError):
-            # Ansible reports this error itself, before the first connection.
+            # The control path is not a valid format string. Ansible reports that itself before the first connection, so
+            # no problem is raised here.
             yield Unknown("control_path_long", f"The control path ({origin.said}) is invalid.")
             return
     template = os.path.expanduser(template)
@@ -193,7 +195,8 @@ def _common_args(ssh: Ssh, role_default: Callable[[str], bool]) -> Iterator[Find
 
 
 def _keys(ssh: Ssh) -> Iterator[Finding]:
-    # List every setting that disables checking: if the user removed only the first, the next would take effect.
+    # List every setting that disables host key checking: if the user removed only the first, the next would take
+    # effect.
     off = [
         f"StrictHostKeyChecking={checking} in {given.place}"
         for given in ssh.having(_CHECKING)

@@ -123,10 +123,11 @@ def availability(options: Options, cluster: Cluster, expected: bool) -> Iterator
 
 
 def _copy_to(host: str, options: Options) -> list[Command]:
-    """Return the commands that copy snapshots to `host`.
+    """Return the commands that copy etcd snapshots to `host`.
 
-    A permanent setting is preferred, because a single copy is outdated after the next change. It is offered only if
-    group_vars/all is already a directory: creating that directory would hide a file group_vars/all.yml.
+    Preferably they add the host to the inventory's variables, so that every future snapshot is copied too. That is
+    offered only if group_vars/all is already a directory, because creating it would hide a file group_vars/all.yml.
+    Otherwise the command makes a single copy.
     """
     directory = options.inventory_dir / "group_vars/all"
     if options.is_set(HOSTS) or not directory.is_dir():
@@ -145,9 +146,10 @@ def lacking(
     hosts: Collection[Installed],
     versions: Iterable[str] = (),
 ) -> list[str]:
-    """Return the names of the live keys, versions and state files that the snapshot lacks.
+    """Compare a snapshot's content (`held`) with the live cluster, and name what the snapshot lacks.
 
-    `versions` are the API server versions. May raise OSError.
+    That can be CAs, keys, the Kubernetes version or state files. `versions` are the API servers' versions. May raise
+    OSError.
     """
     servers = [each for each in hosts if each.control_plane]
     differs = {

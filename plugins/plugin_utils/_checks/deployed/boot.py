@@ -36,7 +36,7 @@ _ID, _MISSING = (check.id for check in HOST_CHECKS)
 
 
 def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (host, finding) pairs."""
+    """Yield (host, finding) for services that are not enabled, and for missing files that a restart would need."""
     for host in cluster.hosts:
         installed = parse(cluster.part(host, "installed"))
         if installed is None:

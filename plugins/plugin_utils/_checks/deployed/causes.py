@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Report only root causes: a finding that another finding explains becomes unknown.
+"""Report only root causes: if one finding explains another, the second is downgraded to "unknown".
 
-A finding is hidden only by a cause that is at least as severe, so a blocked run stays blocked.
+The cause must be at least as severe as the finding that it hides, so hiding a finding never unblocks a run.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from ..isolation import level
 from ..model import Judged, Unknown
 from .model import CLUSTER
 
-# Returns the user's k8n_checks overrides for a place (a host name or CLUSTER).
+# A function that returns the user's k8n_checks levels for a host name, or for CLUSTER.
 LevelsAt = Callable[[str], Mapping[str, str]]
 
 _HERE, _ANYWHERE, _EVERYWHERE = "here", "anywhere", "on all of its nodes"
@@ -39,7 +39,8 @@ _ON_POD_NETWORK = (
     "pod_mtu_wrong", "host_to_pod_blocked", "service_unreachable", "pod_to_api_blocked", "pod_dns_failed",
     "node_port_unreachable",
 )  # fmt: skip
-# Each row: (check id, ids of the checks that can explain its finding, where those checks must have failed).
+# Each row: (a check id, the ids of checks whose failure can explain it, where those must have failed). The last is
+# _HERE (on the same host), _ANYWHERE (on any host) or _EVERYWHERE (they passed on no host).
 _CAUSES = (
     # An API server that cannot write to etcd does not start.
     ("api_server_silent", ("etcd_no_leader", "etcd_alarm"), _ANYWHERE),
@@ -70,7 +71,8 @@ _CAUSES = (
         ),
         _HERE,
     ),
-    # Flannel annotates its node at startup, and fixing any of these causes restarts flannel.
+    # flannel annotates its node when it starts. Fixing any of these causes restarts flannel, and so also restores the
+    # missing annotations.
     (
         "node_not_in_flannel",
         ("pod_range_differs", "container_engine_not_running", "daemonset_incomplete", "system_pod_not_running"),
@@ -100,7 +102,8 @@ _CAUSES = (
     ("system_pod_not_placed", _COMPONENT_DOWN, _EVERYWHERE),
     ("service_not_enabled", ("kubelet_not_running", "container_engine_not_running", "etcd_member_unhealthy"), _HERE),
     ("check_timed_out", ("container_engine_not_running",), _HERE),
-    # The checks of the workload test, from the lowest layer up.
+    # The remaining rows are for the workload test, ordered from basic steps (creating pods) to those that build on them
+    # (Services, DNS).
     ("workload_not_tested", (*_API_DOWN, "unreachable", "probe_failed"), _ANYWHERE),
     (
         "workload_not_created",
@@ -110,7 +113,8 @@ _CAUSES = (
     ("node_not_tested", (*_NODE_DOWN, "node_pressure", "image_registry_silent"), _HERE),
     ("pod_not_started", (*_NODE_DOWN, *_NETWORK_DOWN, "node_pressure"), _HERE),
     ("kubelet_unreachable", _NODE_DOWN, _HERE),
-    # The kubelet authorizes each request by creating a SubjectAccessReview.
+    # A failing admission webhook can make the kubelet's API unusable, because the kubelet creates a SubjectAccessReview
+    # to authorize each request.
     ("kubelet_unreachable", ("webhook_silent",), _ANYWHERE),
     ("pod_network_broken", _NETWORK_DOWN, _HERE),
     *((check, ("pod_network_broken",), _ANYWHERE) for check in (*_ON_POD_NETWORK, "cluster_dns_silent")),
@@ -140,7 +144,8 @@ def explain(places: Mapping[str, Judged], levels_at: LevelsAt = lambda _place: {
     found: dict[str, dict[str, str]] = {}
     for place, judged in places.items():
         for each in judged.problems:
-            # Use the severity from k8n_checks: a disabled cause must not hide a blocking consequence.
+            # Use the severity after the user's k8n_checks overrides, so that a check that is switched off cannot hide a
+            # blocking finding.
             found.setdefault(each["id"], {})[place] = level(each, levels_at(place))
     for place, judged in places.items():
         for problem in list(judged.problems):
@@ -171,7 +176,7 @@ def _causes(
             continue
         for cause in causes:
             at: Collection[str] = found.get(cause, {})
-            # A cluster-level finding (such as one about the only two nodes) can be caused by any host.
+            # For a finding about the whole cluster, "the same host" has no meaning, so a cause on any host counts.
             if where == _HERE and place != CLUSTER:
                 at = [place] if place in at else []
             elif where == _EVERYWHERE and any(cause in judged.passed for judged in places.values()):

@@ -59,9 +59,10 @@ _FIXES = {
         "your copies of /etc/kubernetes/admin.conf.",
         _RENEW,
     ),
-    # Self-signed, valid for a year. The kubelet recreates it if it is missing; no Kubernetes component verifies it.
+    # The kubelet's serving certificate is self-signed and valid for a year. The kubelet recreates it if it is missing,
+    # and no Kubernetes component verifies it.
     KUBELET: Fix("Renew the kubelet's serving certificate. This restarts the kubelet.", _RENEW),
-    # The kubelet normally rotates these certificates long before they expire.
+    # The kubelet normally rotates these certificates long before they expire, so this fix looks for why it did not.
     ROTATED: Fix(
         "The kubelet should have rotated this certificate. Correct the error in its log, approve its pending "
         "certificate signing requests, and restart it.",
@@ -107,7 +108,7 @@ class Expiry:
 
     @property
     def blocks(self) -> bool:
-        """Whether the expiry breaks the cluster. An expired kubelet serving certificate does not."""
+        """Whether these certificates have expired and break the cluster, as all but the kubelet's serving one do."""
         return self.ended and self.maker != KUBELET
 
 
@@ -131,7 +132,7 @@ def ending(cluster: Cluster, host: str) -> list[Expiry]:
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (host, finding) pairs."""
+    """Yield (host, finding) for certificates that have expired or expire soon."""
     for host in cluster.hosts:
         part = cluster.part(host, "certificates")
         if part is None:

@@ -51,7 +51,8 @@ def judge(
     places = {**hosts, CLUSTER: Judged()}
     for host, problem in lost.items():
         hosts[host].problems.append(problem)
-    # Each row: (module, its check function, the hosts that its HOST_CHECKS apply to, the probe part that it reads).
+    # Each row: (a check module, its evaluation function, the hosts that its HOST_CHECKS apply to, the key of the
+    # cluster_probe result that it reads).
     for each, evaluate, about, part in (
         (etcd, etcd.judge, cluster.etcd, "etcd"),
         (control_plane, control_plane.judge, cluster.control_plane, "kubernetes"),
@@ -75,7 +76,8 @@ def judge(
             said[host] = _failure(cluster, host, part, each.HOST_CHECKS) or said.get(host, [])
         for place, own in checks.items():
             places[place].add(own, said.get(place, ()))
-    # host_drift evaluates the "settings" part but skips hosts that lack it, so report a failed collector here.
+    # The host_drift action evaluates the probe's "settings" data, but silently skips hosts that lack it. So report here
+    # if collecting that data failed.
     for host, judged in hosts.items():
         judged.add((), _failure(cluster, host, "settings", "host_changed"))
     for place, judged in (workload or {}).items():
@@ -87,7 +89,10 @@ def judge(
 def _failure(
     cluster: Cluster, host: str, part: str | None, checks: isolation.Checks
 ) -> list[Finding]:
-    """Return the findings for `checks` if the collector of `part` crashed or timed out, else an empty list."""
+    """If collecting the probe data `part` crashed or timed out on the host, return findings that say so for `checks`.
+
+    Otherwise return an empty list.
+    """
     for failure in cluster.part(host, "failures") or ():
         if failure["part"] == part:
             return isolation.not_collected(checks, failure["reason"])

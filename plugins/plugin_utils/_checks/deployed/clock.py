@@ -22,12 +22,13 @@ CLUSTER_CHECKS = ()
 CHECKS = HOST_CHECKS
 
 _ID = HOST_CHECKS[0].id
-# Allowed offset, in addition to the duration of the probe: the hosts do not all read their clocks at once.
+# The allowed clock offset. judge() adds the duration of the probe to it, because the hosts do not all read their clocks
+# at the same moment.
 _ALLOWED_SECONDS = 60.0
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (host, finding) pairs.
+    """Yield (host, finding) for each host whose clock differs too much from the others.
 
     Every host was probed between the start of the run and now. The reference time is the median of all clocks,
     including the control node's, so that a wrong clock on the control node does not fail every host.

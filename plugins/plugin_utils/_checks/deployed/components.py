@@ -39,7 +39,7 @@ _READY, _MISSING, _HEALTHY, _API_SERVICE = (check.id for check in CHECKS)
 
 
 def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
+    """Yield (host or CLUSTER, finding) for unhealthy control plane components and unavailable APIServices."""
     for host in cluster.control_plane:
         part = cluster.part(host, "control_plane")
         if part is None:

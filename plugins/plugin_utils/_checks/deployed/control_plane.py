@@ -41,7 +41,7 @@ _VERSION = re.compile(r"v?(\d+)\.(\d+)\.")
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
+    """Yield (host or CLUSTER, finding) for API servers that are missing, unresponsive or too far apart in version."""
     for host in cluster.control_plane:
         for finding in isolated(HOST_CHECKS, _host, cluster, host):
             yield host, finding

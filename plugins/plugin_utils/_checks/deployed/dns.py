@@ -40,7 +40,7 @@ _NOT_MADE = ("manual", "none")
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
+    """Yield (host or CLUSTER, finding) if CoreDNS has no pods, or if the cluster DNS does not respond on a host."""
     yield from isolated_by_place({CLUSTER: _DOWN}, _down, cluster)
     for host in cluster.kubelets:
         part = cluster.part(host, "dns")
@@ -123,8 +123,8 @@ def _answers(part: Mapping[str, Any], is_made: bool) -> Iterator[Finding]:
     silent = [answer for answer in part["answers"] if answer["error"] is not None]
     if silent:
         each = ", ".join(f"{answer['server']} ({answer['error']})" for answer in silent)
-        # Only warn if another server responds (resolvers fall back to it after a few seconds), or if the user installs
-        # the DNS server, which happens after Kubespray has run.
+        # Block only if no DNS server responds and Kubespray installs the cluster DNS. Resolvers fall back to a working
+        # server after a few seconds, and a user's own DNS server can be installed only after Kubespray has run.
         make = block if is_made and len(silent) == len(part["answers"]) else warn
         yield make(
             _ID,

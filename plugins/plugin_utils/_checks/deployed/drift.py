@@ -31,7 +31,8 @@ CHECKS = HOST_CHECKS
 FILE = Path(".k8n") / "hosts.json"
 
 _ID = HOST_CHECKS[0].id
-# Without this variable, Kubespray's cluster.yml leaves the static pods of an existing control plane unchanged.
+# The arguments that make deploy rewrite the static pod manifests. Without this variable, Kubespray's cluster.yml leaves
+# those of an existing control plane unchanged.
 _PODS = ("-e", '{"upgrade_cluster_setup": true}')
 
 # The phase of kubeadm init that writes each manifest.
@@ -42,7 +43,7 @@ KUBEADM_PHASES = {
     "etcd.yaml": "etcd local",
 }
 NEW, GONE = "is new", "is gone"
-# {file path: {setting name: value}}
+# A host's recorded binaries and settings, as {file path: {setting name: value}}.
 Settings = Mapping[str, Mapping[str, str]]
 
 
@@ -70,7 +71,10 @@ class Difference(NamedTuple):
 
     @property
     def is_lost_component(self) -> bool:
-        """Whether a static pod manifest was deleted. Kubespray cannot restore it: kubeadm upgrade needs it."""
+        """Whether this difference is a deleted static pod manifest.
+
+        Kubespray cannot restore one, because it runs kubeadm upgrade, which needs the existing manifest.
+        """
         return self.file in KUBEADM_PHASES and not self.name and self.change == GONE
 
     def __str__(self) -> str:
@@ -103,7 +107,10 @@ def judge(before: Settings | None, now: Settings, is_applying: bool = False) -> 
 
 
 def problem(differences: Sequence[Difference], is_applying: bool = False) -> Problem:
-    """Return the finding for a drifted host. `is_applying` is true if an apply is unfinished."""
+    """Return the warning for a host that has drifted from its deployed state.
+
+    `is_applying` is true if a run of the apply playbook is unfinished, and so may have made the changes.
+    """
     pods = any("/manifests/" in each.place for each in differences)
     message = f"This host has drifted from its deployed state: {listed(map(str, differences))}."
     if lost := [each for each in differences if each.is_lost_component]:
@@ -136,7 +143,10 @@ def problem(differences: Sequence[Difference], is_applying: bool = False) -> Pro
 
 
 def finished(recorded: Mapping[str, Settings], record: Deployed | None) -> dict[str, Settings]:
-    """Return `recorded` without the hosts that deployed.json lacks: Kubespray has not finished deploying them."""
+    """Return the entries of `recorded` for the hosts in .k8n/deployed.json (`record`), or all if it lists none.
+
+    Kubespray has not finished deploying the other hosts.
+    """
     names = {member.name for member in record.hosts} if record and record.hosts else {*recorded}
     return {host: each for host, each in recorded.items() if host in names}
 
@@ -157,13 +167,15 @@ def _differences(before: Settings, now: Settings) -> Iterator[Difference]:
     for place in sorted({*before, *now}):
         was, has = before.get(place), now.get(place)
         if was is None or has is None:
-            # State files written by 0.3.0 lack etcd.env, and the file comes and goes with etcd membership.
+            # Do not report etcd.env as added or removed: the file exists only while the host is an etcd member, and
+            # state files written by release 0.3.0 do not list it.
             if place != ETCD_ENV:
                 yield Difference(place, "", _change(was, has))
             continue
         for name in sorted({*was, *has}):
             old, new = was.get(name), has.get(name)
-            # An empty value means that the binary timed out, which is not drift.
+            # An empty value means that querying the binary timed out, so the value is unknown and is not counted as
+            # drift.
             if old == new or "" in (old, new):
                 continue
             yield Difference(place, name, _change(old, new))

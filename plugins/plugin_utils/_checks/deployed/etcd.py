@@ -7,8 +7,8 @@
 
 """Check that the etcd members match the inventory and that each member is healthy.
 
-Kubespray's own health check ignores a member that has never started, and its task that starts the members tolerates a
-failed one. These checks therefore count the members.
+A Kubespray run can succeed with a member missing: its health check ignores a member that has never started, and its
+task that starts the members tolerates a failed one. These checks therefore count the members.
 """
 
 from __future__ import annotations
@@ -79,7 +79,7 @@ _EMPTY = Fix(
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
+    """Yield (host or CLUSTER, finding) for missing, unhealthy and unexpected etcd members, alarms and a lost leader."""
     view = cluster.etcd_state
     for host in cluster.etcd:
         for finding in isolated(HOST_CHECKS, _host, cluster, view, host):
@@ -177,7 +177,8 @@ def _health(
     addresses = cluster.addresses(host) | hosts_of(member.urls if member else ())
     errors = [each for address in sorted(addresses) for each in view.errors.get(address, ())]
     if view.without_leader:
-        # Without a leader no member is healthy, whatever its own state.
+        # Without a leader, every member fails its health check. So ignore those errors here; etcd_no_leader reports the
+        # cause.
         if part is None:
             yield Unknown(
                 "etcd_member_unhealthy", "etcd has no leader, and the host could not be queried."

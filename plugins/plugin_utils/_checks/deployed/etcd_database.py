@@ -84,10 +84,10 @@ def judge(cluster: Cluster, host: str, part: Mapping[str, Any]) -> Iterator[Find
 
 
 def _alarms(cluster: Cluster, host: str, status: Mapping[str, Any]) -> Iterator[Finding]:
-    """Yield the alarms to report on `host`.
+    """Yield findings for the etcd alarms that are to be reported on `host`.
 
-    Every member lists the alarms of all members. Each alarm is reported once: on the host of its member, or on the
-    first responding host if the member belongs to none of them.
+    Every member lists the alarms of all members. To report each alarm only once, it goes to the host of the member that
+    raised it, or to the first responding host if that member's host did not respond.
     """
     statuses = {
         each: part["status"]

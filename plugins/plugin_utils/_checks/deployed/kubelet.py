@@ -58,7 +58,7 @@ _BALANCER = Fix(
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (host, finding) pairs."""
+    """Yield (host, finding) for problems with the kubelet, the container runtime and the node's pod CIDR."""
     node_of = cluster.node_of
     # Detect flannel by its node annotations: its subnet file may be a leftover from before a change of CNI plugin.
     has_flannel = any(node.in_flannel for node in node_of.values())
@@ -154,7 +154,8 @@ def _login(cluster: Cluster, part: Mapping[str, Any], host: str) -> Iterator[Fin
     elif not login["known"]:
         variables = cluster.hosts[host].variables
         node = word(str(variables.get("kube_override_hostname") or host).lower())
-        # kubeadm writes the address of the control plane host that it runs on, so sed puts this kubelet's back.
+        # kubeadm writes the address of the control plane host that it runs on into the new kubeconfig. sed replaces it
+        # with the API server address that this kubelet uses now.
         make = (
             f"kubeadm kubeconfig user --org system:nodes --client-name system:node:{node} | sed "
             f'"s,server: .*,server: {word(login["server"])},"'

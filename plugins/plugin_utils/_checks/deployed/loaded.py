@@ -46,7 +46,7 @@ def stale(cluster: Cluster, host: str) -> list[str]:
 
 
 def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (host, finding) pairs."""
+    """Yield (host, finding) for components that were started before their configuration last changed."""
     for host in cluster.hosts:
         if found := stale(cluster, host):
             message = f"The configuration changed after these components started: {some(found)}."

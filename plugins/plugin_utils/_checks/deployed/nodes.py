@@ -92,7 +92,7 @@ _RUN_AGAIN = Fix(
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
+    """Yield (host or CLUSTER, finding) for nodes that are missing, unhealthy or at odds with the inventory."""
     nodes = cluster.nodes
     if nodes is None:
         why = control_plane.why_no_nodes(cluster)

@@ -51,7 +51,7 @@ _WAIT = "ansible-playbook k8n.cluster.verify -b -e k8n_verify_wait_seconds=120"
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
+    """Yield (host or CLUSTER, finding) for unhealthy kube-system pods and for DaemonSets that lack a pod."""
     host_of = cluster.host_of
     of_pods = {**dict.fromkeys(cluster.kubelets, (_RUNS, _PULLED)), CLUSTER: (_PLACED,)}
     yield from isolated_by_place(of_pods, _pods, cluster, host_of)
@@ -115,7 +115,8 @@ def _state(pod: Mapping[str, str]) -> str:
 
 def _describe(pod: Mapping[str, str]) -> tuple[str, str]:
     name = word(pod["name"])
-    # A container that has never exited has no previous log, and `kubectl logs --previous` would fail.
+    # Add --previous to `kubectl logs` only if the container has exited before. Otherwise there is no previous log, and
+    # the command would fail.
     previous = "" if pod["state"] == NOT_READY else " --previous"
     if pod.get("container"):
         previous = f" -c {word(pod['container'])}" + (" --previous" if pod.get("previous") else "")

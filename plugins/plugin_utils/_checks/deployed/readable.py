@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Fail the run if cluster state cannot be read: the checks that need that state only report unknown."""
+"""Report a blocking problem if the state of etcd or Kubernetes cannot be read.
+
+The other checks only report "unknown" in that case, which would let the run succeed.
+"""
 
 from __future__ import annotations
 
@@ -57,7 +60,7 @@ def _fix(name: str, host: str) -> Fix:
 
 
 def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (CLUSTER, finding) pairs."""
+    """Yield (CLUSTER, finding) if no host could read the state of etcd or of the Kubernetes API."""
     yield from _unread(cluster, "etcd_unreadable", cluster.etcd, "etcd", _ETCD)
     yield from _unread(
         cluster, "cluster_unreadable", cluster.control_plane, "kubernetes", _KUBERNETES
@@ -69,7 +72,8 @@ def _unread(
 ) -> Iterator[tuple[str, Finding]]:
     parts = {host: part for host in hosts if (part := cluster.part(host, name)) is not None}
     if not parts:
-        # These hosts are outside --limit, or have a blocking finding of their own.
+        # No host returned data. Do not block: the hosts are outside --limit, or already have a blocking finding for
+        # their failed probe.
         yield (
             CLUSTER,
             Unknown(check, "none of the hosts that this check queries responded."),

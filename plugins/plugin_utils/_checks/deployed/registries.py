@@ -27,7 +27,7 @@ _ID = HOST_CHECKS[0].id
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (host, finding) pairs."""
+    """Yield (host, finding) for each host that cannot reach a registry that its images come from."""
     for host in cluster.kubelets:
         part = cluster.part(host, "registries")
         if part is not None:

@@ -36,7 +36,7 @@ _WEBHOOK, _BUDGET, _POLICY = (check.id for check in CLUSTER_CHECKS)
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (CLUSTER, finding) pairs."""
+    """Yield (CLUSTER, finding) for each webhook, PodDisruptionBudget or NetworkPolicy that blocks the cluster."""
     for check, what, said in (
         (_WEBHOOK, "webhooks", _webhooks),
         (_BUDGET, "budgets", _budgets),

@@ -54,7 +54,8 @@ _WEBHOOKS = {
 DRAIN = {
     "pods": int, "single": _TEXTS, "lost": _TEXTS, "data": _TEXTS, "bound": _TEXTS, "forbidden": _TEXTS
 }  # fmt: skip
-# In a schema, [x] matches a list of any number of x, and a dictionary allows additional keys.
+# The schema of the whole cluster_probe result. [x] matches a list of any number of x, and a dictionary allows
+# additional keys.
 PROBE = {
     "etcd": Maybe(
         {
@@ -115,7 +116,7 @@ PROBE = {
         }
     ),
     "not_enabled": Added([{"unit": str, "state": str}]),
-    # Validated by _live/installed.py.
+    # Any dictionary is accepted here, because _live/installed.py validates the content.
     "installed": Added({}),
     "pause_image": Added(str),
     "not_loaded": Added([{"component": str, "source": str}]),

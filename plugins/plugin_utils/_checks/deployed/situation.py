@@ -51,7 +51,7 @@ CHECKS = (
         INVENTORY,
     ),
 )
-# An extra variable that is set in the runs that perform the recovery.
+# The name of an extra variable that marks a playbook run as part of a cluster recovery.
 RECOVERING = "_k8n_recovering"
 _UPGRADE = "upgrade_unfinished"
 KEEP_DATA = ("-e", "k8n_restore_data=false")
@@ -93,7 +93,10 @@ class Situation(NamedTuple):
 
 
 def add_to(result: dict[str, Any], situation: Situation) -> dict[str, Any]:
-    """Add the situation's finding and its diagnosis, which preflight_report prints first, to a check result."""
+    """Add a cluster's recovery diagnosis to the result of a check task, and return the extended result.
+
+    It becomes a finding if it blocks, and also the key "diagnosis", whose text preflight_report prints first.
+    """
     result["cluster"]["problems"] += situation.problems
     if {*situation.diagnosis.states.values()} == {State.HEALTHY} and not situation.problems:
         result["cluster"]["passed"].append(ID)
@@ -134,7 +137,7 @@ def of_run(
     if not any(hosts.found.values()):
         return Situation(hosts, NOTHING, "")
     options, record, snapshot = Options(groups, hostvars), None, None
-    # Other checks report an unreadable record or snapshot directory.
+    # Ignore an unreadable state file or snapshot directory here; other checks report them.
     with contextlib.suppress(StateError):
         record = deployed.STATE.read(options.inventory_dir)
     with contextlib.suppress(StoreError, OSError):
@@ -181,7 +184,7 @@ def _unfinished(
 ) -> Action:
     """Return the action that resumes an unfinished maintenance or upgrade, or Action.NONE.
 
-    An operation in the state files counts only if the live nodes are consistent with it.
+    The state files alone are not trusted. For example, a recorded maintenance counts only if a node is still cordoned.
     """
     nodes = cluster.nodes or () if cluster and STEP not in os.environ else ()
     if (directory / DIRECTORY / "maintain.json").exists() and any(node.cordoned for node in nodes):

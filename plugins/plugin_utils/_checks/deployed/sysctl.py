@@ -7,7 +7,8 @@
 
 """Check that the sysctl settings that Kubespray wrote are applied in the running kernel.
 
-Kubespray's task writes a setting before loading it. If loading fails, the next run sees no change and succeeds.
+Kubespray can miss this: it writes a setting to the file before loading it, so if loading fails, its next run sees no
+change and succeeds.
 """
 
 from __future__ import annotations
@@ -34,8 +35,8 @@ CLUSTER_CHECKS = ()
 CHECKS = HOST_CHECKS
 
 _ID = HOST_CHECKS[0].id
-# The net/* keys are needed for pod traffic between hosts. The kubelet needs the others to start
-# (protectKernelDefaults).
+# The sysctl keys for which a wrong value blocks instead of only warning. Pod traffic between hosts needs the net/*
+# keys, and the kubelet needs the others to start (protectKernelDefaults).
 _NEEDED = frozenset(
     {
         "net/ipv4/ip_forward",
@@ -53,7 +54,7 @@ _NEEDED = frozenset(
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Yield (host, finding) pairs."""
+    """Yield (host, finding) for each host whose running kernel differs from Kubespray's sysctl file."""
     for host in cluster.hosts:
         part = cluster.part(host, "sysctl")
         if part is not None:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Wording for fixes that run kubectl."""
+"""Helpers that build the commands and text of the fixes for a deployed cluster."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ from .model import Cluster
 
 
 def on_admin(cluster: Cluster, command: str, purpose: str = "") -> Command:
-    """Return a kubectl command for a control plane host whose API server responds.
+    """Return `command` as a step of a fix, to be run on a control plane host whose API server responds.
 
-    Without a load balancer, root's kubeconfig on every host points to the first control plane host. If any API server
-    is down, the command therefore targets localhost.
+    Without a load balancer, root's kubeconfig on every host points to the first control plane host, which may be the
+    broken one. If any API server is down, kubectl is therefore told to use localhost.
     """
     hosts = [*cluster.api_versions]
     if not hosts:

@@ -31,11 +31,12 @@ def check(
     pin: str | None = None,
     by_list: bool = False,
 ) -> list[Finding]:
-    """Return the findings about the etcd members.
+    """Return the findings about the number and placement of the etcd members.
 
-    `advice` describes how to achieve the `best` placement. `explained` is true if an even member count is waived, and
-    `wrong` has the errors in k8n_waivers. `pin` has the inventory lines that would pin the members, or None if none are
-    needed. `by_list` is true if the inventory uses the ip_list plugin.
+    `quorum` describes the current members, `best` a better choice of hosts if there is one, and `advice` how to
+    configure it. `explained` is true if an even member count is waived, and `wrong` has the errors in k8n_waivers.
+    `pin` has the inventory lines that keep the members fixed when nodes are added, or None if none are needed.
+    `by_list` is true if the inventory uses the ip_list plugin.
     """
     return [
         *isolated(EVEN_ETCD, _even, quorum, best, advice, explained, wrong, by_list),
@@ -93,7 +94,10 @@ def _not_pinned(pin: str | None) -> Iterator[Finding]:
 
 
 def placed(option: str, members: Sequence[str], group: str | None) -> str:
-    """Return advice to select these members: with an ip_list option or, if `group` is given, in that group."""
+    """Return advice on how to make `members` the chosen hosts.
+
+    If `group` is None, the advice is to set `option` of the ip_list inventory plugin; otherwise, to edit that group.
+    """
     if group is None:
         return f"Set `{line(option, members)}` in the inventory"
     hosts = f"{', '.join(members[:-1])} and {members[-1]}" if len(members) > 1 else members[0]
@@ -111,7 +115,7 @@ def _other_zones(quorum: Quorum, by_list: bool) -> str:
 
 
 def _change(best: Quorum | None) -> str:
-    """Return the warning that accompanies any suggested change of members."""
+    """Return the reminder to change etcd members one at a time, or "" if no other placement (`best`) is suggested."""
     return (
         f"In a running cluster, change one member at a time, as Kubespray's {_NODES_DOCUMENT} describes."
         if best

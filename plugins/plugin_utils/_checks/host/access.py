@@ -61,7 +61,10 @@ def become_failed(method: str, error: str) -> Problem:
 
 
 def check_become_user(user: object, origin: str) -> list[Problem]:
-    """Block if the become user is not root. The sudo checks test root, but Kubespray runs as the become user."""
+    """Return a blocking problem if the become user is not root.
+
+    The sudo checks would miss this, because they always test becoming root, while Kubespray uses the configured user.
+    """
     if str(user or "root") in ("root", "0", "#0"):
         return []
     message = f"The become user is {printable(user)}, but Kubespray needs root."
@@ -88,7 +91,8 @@ def _findings(values: Mapping[str, Any], problems: Sequence[Problem]) -> Iterato
         if check.id in found:
             continue
         if check.id in _ESSENTIAL:
-            # The "unreachable" check passed: if another essential check failed, the SSH login succeeded.
+            # If one essential check failed, the others could not run. Only "unreachable" still counts as passed,
+            # because any other failure shows that the SSH login worked.
             if lost and check.id != "unreachable":
                 yield Unknown(check.id, NOT_RUN)
         elif finding := _NOT_MADE[check.stage](check.id, values):

@@ -19,7 +19,10 @@ _MOST_BYTES = 2**18
 
 
 class Answer(NamedTuple):
-    """Mirrors collect.Answer in module_utils/_host. `found` maps each subject to a dictionary or None."""
+    """The validated data that the collectors in module_utils/_host returned from one host.
+
+    `found` maps each collector's name to its data or None, and `failed` maps it to the reason for a failure.
+    """
 
     root: bool
     container: str | None
@@ -28,7 +31,7 @@ class Answer(NamedTuple):
 
 
 def take(given: object, subjects: Collection[str]) -> Answer | None:
-    """Validate a module's response and drop the subjects that were not requested. Return None if it is malformed."""
+    """Validate a host's collected data, keeping only the collectors named in `subjects`. Return None if malformed."""
     if not isinstance(given, Mapping):
         return None
     found, failed = given.get("found"), given.get("failed")

@@ -47,7 +47,10 @@ def _not_tested(host: Host) -> Finding | None:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/api_endpoint.py."""
+    """Yield a finding if the host cannot reach the API load balancer, or if kube-vip's address is taken.
+
+    `found` is the data from module_utils/_host/api_endpoint.py.
+    """
     if reason := _not_tested(host):
         yield reason
         return
@@ -74,7 +77,8 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             "it.",
         )
     elif state == "absent":
-        # Only warn here. between_hosts/first_install.py blocks unless a cluster host will bring the address up.
+        # Only warn, because keepalived on another cluster host may bring the address up later.
+        # between_hosts/first_install.py sees all hosts, and blocks if none will.
         yield warn(
             _ID,
             f"{balancer} is unreachable: {error}. Ignore this only if the address is assigned after an API "
@@ -88,7 +92,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             "Switch the load balancer to TCP mode, or correct the port in loadbalancer_apiserver.",
         )
     elif state != "open":
-        # Some load balancers refuse or drop connections while they have no healthy backend.
+        # Only warn, because some load balancers refuse or drop connections while they have no healthy backend.
         yield warn(
             _ID,
             f"{balancer} did not accept a connection: {error}. "

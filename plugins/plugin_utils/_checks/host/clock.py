@@ -25,7 +25,7 @@ CHECKS = (
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/clock.py."""
+    """Warn if the host's clock is not synchronized. `found` is the data from module_utils/_host/clock.py."""
     synchronised, services = found["synchronised"], found["services"]
     if synchronised:
         return

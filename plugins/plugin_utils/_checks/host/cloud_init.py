@@ -19,7 +19,8 @@ from ..model import Check, Finding, Host, Stage, Unknown
 _ID = "cloud_init_overwrites"
 CHECKS = (Check(_ID, "cloud-init keeps /etc/hosts and the hostname at boot", "warn", Stage.NAMES),)
 _TRUE = ("true", "yes", "on", "1")
-# manage_etc_hosts usually comes from user data, which a drop-in cannot override.
+# The command that comments out cloud-init's update_etc_hosts module. A drop-in with manage_etc_hosts: false would not
+# work, because the setting usually comes from user data, which takes precedence.
 _DISABLE_MODULE = (
     "find /etc/cloud -name '*.cfg' -exec sed -i '/^ *- .*update.etc.hosts/s/^/#/' {} +"
 )
@@ -27,7 +28,7 @@ _PRESERVE = "echo 'preserve_hostname: true' > /etc/cloud/cloud.cfg.d/zz-preserve
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/cloud_init.py."""
+    """Warn if cloud-init resets /etc/hosts or the hostname. `found` comes from module_utils/_host/cloud_init.py."""
     if not found["enabled"]:
         return
     if found["unreadable"]:
@@ -35,7 +36,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         return
     settings = found["settings"]
     manage = settings.get("manage_etc_hosts", {})
-    # With the value localhost, cloud-init keeps the other lines.
+    # manage_etc_hosts: localhost is harmless and not reported, because cloud-init then keeps the file's other lines.
     if found["hosts_module"] and manage.get("value") in (*_TRUE, "template"):
         yield warn(
             _ID,

@@ -59,7 +59,10 @@ def wants(host: Host) -> dict[str, Any]:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/cluster_dns.py."""
+    """Check the kubelet's resolv.conf and the upstream DNS servers.
+
+    `found` is the data from module_utils/_host/cluster_dns.py.
+    """
     if not (host.is_control_plane or host.is_node):
         yield from (Skipped(check.id, refusals.NEITHER) for check in CHECKS)
     elif not host.settings.get("dns"):
@@ -153,7 +156,8 @@ def _forwarding(
         and (dns["disables_stub"] or flatcar)
         and "127.0.0.53" in servers
     ):
-        # Without its stub listener, systemd-resolved lists the real servers in /etc/resolv.conf.
+        # systemd-resolved's stub listener (127.0.0.53) will be off, so /etc/resolv.conf will list the real servers.
+        # Check those.
         servers = files[_RESOLVED] or []
     outside = [each for each in servers[:_MAX_SERVERS] if each not in _own(host)]
     local = [each for each in outside if _is_loopback(each)]
@@ -167,7 +171,8 @@ def _forwarding(
             else f"{path} gives CoreDNS no upstream server outside the cluster, so CoreDNS fails to start."
         )
         yield problem_of(_FORWARDING, "block" if certain else "warn", message, _SET_UPSTREAM)
-    # Kubespray's last play adds the cluster's DNS address to the file, after the first pods have read it.
+    # Kubespray's last play adds the cluster's DNS address to resolv.conf. The DNS pods read the file before that, so
+    # they work for now and loop only after a restart.
     elif own := [each for each in servers[:_MAX_SERVERS] if each in _own(host)]:
         yield warn(
             _FORWARDING,
@@ -186,7 +191,10 @@ def _is_loopback(text: str) -> bool:
 
 
 def _servers(host: Host) -> dict[str, str]:
-    """Map each DNS server (port 53) that must work before the cluster does to the setting that lists it."""
+    """Return {server address: the setting that lists it} for the external DNS servers on port 53.
+
+    The cluster's own DNS addresses are left out, because they do not respond before the installation.
+    """
     dns = host.settings["dns"]
     sources = {
         "an external zone": dns["zone_servers"],

@@ -26,9 +26,10 @@ _PROXY_AUTHENTICATION = 407
 
 
 def fix(failure: Mapping[str, Any], other_trust: str = "") -> str:
-    """Return the fix for a failed request, or "" if the cause is unknown.
+    """Return the fix for a failed download, or "" if the cause is unknown.
 
-    `other_trust` is this client's alternative to adding a CA to the host's trust store.
+    For an untrusted certificate, the fix is to add the CA to the host's trust store. `other_trust` is a sentence to
+    append, with an alternative for the program that downloads.
     """
     status, error = failure["status"], str(failure["error"])
     if status == RATE_LIMITED:

@@ -70,16 +70,20 @@ BUNDLE = Fix(
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """Return the collector's input: one URL per public server, or every URL of an offline mirror."""
+    """Return the URLs, registries and charts that the host should try to reach.
+
+    One URL per public server is enough, but every URL of an offline mirror is tested.
+    """
     downloads = _downloads(host)
-    # Each host downloads its own charts and packages, even with a download delegate.
+    # Take the charts and packages from the unfiltered settings: each host downloads them itself, even if another
+    # machine downloads its files and images.
     own = host.settings.get("downloads") or {}
     charts = [each for each in own.get("charts", ()) if each["host"] == host.name]
     return {
         **({"charts": charts} if charts else {}),
         **({"repositories": {"proxy": own["package_proxy"]}} if "package_proxy" in own else {}),
         "urls": _asked(_on(host, downloads.get("urls")), bool(downloads.get("offline"))),
-        # From Kubespray's download_validate_certs.
+        # This mirrors Kubespray's variable download_validate_certs.
         "verify_certificates": downloads.get("validate_certs") is not False,
         "registries": [
             {
@@ -116,7 +120,7 @@ def _asked(entries: Sequence[Mapping[str, Any]], offline: bool) -> list[dict[str
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/downloads.py."""
+    """Yield findings for the downloads that failed on the host. `found` comes from module_utils/_host/downloads.py."""
     through = f" through {', '.join(found['proxies'])}" if found["proxies"] else ""
     yield from isolated("download_unreachable", _files, found, host, through)
     yield from isolated("download_unreachable", _proxy_scheme, found, host)
@@ -160,7 +164,10 @@ def _files(found: Mapping[str, Any], host: Host, through: str) -> Iterator[Findi
 
 
 def _proxy_scheme(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Reject a host-specific proxy without a URL scheme. proxy_invalid covers the cluster-wide proxy."""
+    """Block if a proxy that is set for this host only has no URL scheme.
+
+    The check proxy_invalid reports the same error in the cluster-wide proxy, so this runs only if that check passed.
+    """
     if "proxy_invalid" in host.settings.get("passed", ()):
         for proxy in found["proxies"]:
             if "://" not in proxy:
@@ -175,7 +182,8 @@ def _charts(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     failures = {each["url"]: each for each in found.get("failed_charts", ())}
     for chart in wants(host).get("charts", ()) if failures else ():
         if failure := failures.get(chart["url"]):
-            # The Cilium CLI may have the chart in its cache.
+            # Block only for a chart that Helm installs. The other client is the Cilium CLI, which may have the chart in
+            # its cache.
             helm = chart["client"] == "helm"
             own = "set" if helm else "add --repository URL or --chart-directory PATH to"
             yield (block if helm and failure["status"] != RATE_LIMITED else warn)(
@@ -210,7 +218,8 @@ def _registries(found: Mapping[str, Any], host: Host, through: str) -> Iterator[
     downloads, asked = _downloads(host), wants(host)
     where = _elsewhere(host)
     if not asked["registries"]:
-        # registry_invalid reports the invalid image names.
+        # There is no registry to test, so skip. If invalid image names are the reason, the check registry_invalid
+        # reports them.
         reason = (
             "No image has a valid reference."
             if downloads
@@ -227,7 +236,8 @@ def _registries(found: Mapping[str, Any], host: Host, through: str) -> Iterator[
             yield _registry(registry, failures[registry["host"]], host, through)
         # Ignore status 401: the runtime may have credentials that this test lacks.
         elif (pull := pulls.get(registry["host"])) and pull["status"] != _UNAUTHORIZED:
-            # Usually only a warning, because the runtime also waits longer than this test.
+            # A failed test pull is usually only a warning, because the container runtime waits longer than this test
+            # and may still succeed.
             yield (
                 block if pull.get("is_redirected") and not _only_addons(registry, host) else warn
             )(
@@ -257,7 +267,8 @@ def _registry(
             f"Enable TLS on the registry, or {causes.plain_http(runtime, name, server)}",
         )
     if failure.get("works_with") == "ssl_cert_file":
-        # With nerdctl, only warn: Kubespray passes it that file, and it pulls images without the runtime's service.
+        # Only warn if Kubespray pulls with nerdctl: it passes https_proxy_cert_file to nerdctl, which pulls images
+        # without the runtime's service.
         return (warn if _downloads(host).get("image_tool") == "nerdctl" else block)(
             "registry_unreachable",
             f"The certificate of the registry {name} is trusted only through https_proxy_cert_file. The {runtime} "
@@ -329,7 +340,8 @@ def _elsewhere(host: Host) -> str:
             if delegate == host.name
             else f"Kubespray downloads on {delegate} (download_run_once)."
         )
-    # The delegate is unknown here, but Kubespray picks a control plane host.
+    # With download_run_once, one host downloads for all. Its name is unknown here, but Kubespray picks a control plane
+    # host, so any other host downloads nothing.
     if downloads.get("once") and not host.is_control_plane:
         return "Kubespray downloads on a host of the control plane (download_run_once)."
     return ""

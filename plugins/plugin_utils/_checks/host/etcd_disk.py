@@ -25,19 +25,22 @@ CHECKS: tuple[Check, ...] = (
         escalates=True,
     ),
 )
-# For the 10 ms limit, see
+# The check warns if the 99th percentile of the fsync latency exceeds etcd_fsync_p99_ms. It blocks at
+# etcd_fsync_block_times times that value, where the members keep losing their leader. For the 10 ms, see
 # https://etcd.io/docs/latest/faq/#what-does-the-etcd-warning-failed-to-send-out-heartbeat-on-time-mean
-# Above etcd_fsync_block_times times that limit, the members keep losing their leader.
 THRESHOLDS: dict[str, float] = {"etcd_fsync_p99_ms": 10.0, "etcd_fsync_block_times": 20.0}
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """Return the collector's latency limit. Other modules supply etcd_member and the data directory."""
+    """Return the fsync latency limit for the disk test on the host.
+
+    The test's other inputs, etcd_member and the data directory, come from other check modules.
+    """
     return {"fsync_enough_ms": host.thresholds["etcd_fsync_p99_ms"]}
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/etcd_disk.py."""
+    """Report a slow etcd disk. `found` is the data from module_utils/_host/etcd_disk.py."""
     if not host.is_etcd_member:
         yield Skipped("etcd_disk_slow", "The host is not an etcd member.")
         return

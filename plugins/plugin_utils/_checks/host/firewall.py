@@ -23,7 +23,8 @@ from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 from .ports import NO_PORTS
 
 CHECKS: tuple[Check, ...] = (
-    # Drops in other hooks, such as prerouting, are found by peer_probe's connection tests.
+    # This check reads only the input and forward rules. Packets dropped in other netfilter hooks, such as prerouting,
+    # show up in the connection tests of peer_probe.
     Check(
         "firewall_active",
         "the host's input and forward rules allow node, pod and Service traffic",
@@ -42,12 +43,15 @@ class _Dropped(NamedTuple):
 
     @property
     def in_iptables(self) -> bool:
-        """Whether the cluster's own iptables rules can override the drop. In a separate nftables table they cannot."""
+        """Whether the dropping rule is in iptables, where the cluster's own ACCEPT rules can override it.
+
+        They cannot override a rule in a separate nftables table.
+        """
         return self.place is not None and self.place.tool in (UFW, IPTABLES)
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """Return the flows that the collector traces through the firewall rules."""
+    """Return the required connections, which the code on the host traces through its firewall rules."""
     return {
         "firewall": {
             "flows": [flow._asdict() for flow in flows(host)],
@@ -67,7 +71,8 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         return
     by_tool: dict[str, list[_Dropped]] = {}
     for each in _dropped([*found["closed"], *found["pods"]], wanted):
-        # Calico accepts IP-in-IP from its nodes at the top of INPUT.
+        # Ignore an iptables rule that drops IP-in-IP: Calico inserts a rule at the top of INPUT that accepts it from
+        # its nodes.
         if each.flow.protocol != IPIP or not each.in_iptables:
             by_tool.setdefault(each.place.tool if each.place else "A firewall", []).append(each)
     for tool, dropped in by_tool.items():
@@ -79,9 +84,10 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 
 
 def _dropped(entries: Sequence[Mapping[str, Any]], wanted: Sequence[Flow]) -> Iterator[_Dropped]:
-    """Yield the expected flows that the host reports as dropped.
+    """Yield the connections in `wanted` that the host reports as dropped in `entries`.
 
-    The host can only select among these flows, so it cannot inject a port or subnet into a suggested command.
+    The yielded values come from `wanted` and not from the host, so a host cannot inject a port or subnet into a
+    suggested command.
     """
     for flow in wanted:
         for entry in entries:
@@ -115,16 +121,16 @@ def _is_certain(dropped: _Dropped, network: Mapping[str, Any]) -> bool:
     flow = dropped.flow
     if flow.between_hosts:
         return True
-    # eBPF and Open vSwitch data planes bypass netfilter for some traffic.
+    # eBPF and Open vSwitch data planes bypass netfilter for some traffic, so the firewall may never see this flow.
     if network.get("plugin") not in KERNEL_PLUGINS or network.get("kube_proxy") is False:
         return False
     if not dropped.in_iptables:
         return True
     if flow.hook == FORWARD:
-        # Calico and Flannel append their ACCEPT rules, which override only the chain's policy. kube-router inserts its
-        # rules at the top.
+        # Calico and Flannel append their ACCEPT rules, so they win over the chain's default policy but not over an
+        # explicit drop rule. kube-router inserts its rules at the top, so it wins over both.
         return not dropped.by_policy and network["plugin"] != "kube-router"
-    # nodelocaldns inserts its own ACCEPT rules.
+    # nodelocaldns inserts its own ACCEPT rules, so only the flow to it gets through.
     return flow.name != NODE_DNS
 
 

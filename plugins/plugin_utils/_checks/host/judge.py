@@ -5,7 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Run the per-host checks: build the collectors' input, and evaluate the data that they return."""
+"""Run the per-host checks.
+
+For each check module here, a "collector" of the same name in module_utils/_host gathers data on the host. This module
+builds the collectors' input, and passes their data to the check modules.
+"""
 
 from __future__ import annotations
 
@@ -27,8 +31,9 @@ from .answer import Answer
 
 
 class Judge(Protocol):
-    """The interface of a check module, which evaluates the collector of the same name in module_utils/_host.
+    """The interface of a check module in this directory.
 
+    It evaluates the data that its collector, the module of the same name in module_utils/_host, gathers on a host.
     Optional members: THRESHOLDS maps threshold names (which end in their unit) to defaults. wants(host) returns the
     collector's input. USES names other collectors whose results the module also receives, each under its name.
     """
@@ -38,9 +43,10 @@ class Judge(Protocol):
         """The checks that the module evaluates."""
 
     def judge(self, found: Mapping[str, Any], host: Host, /) -> Iterator[Finding]:
-        """Yield the findings for the collector's result.
+        """Yield the findings for `found`, the data that this module's collector gathered on the host.
 
-        `found` also has "root" and "container" from answer.Answer, and the kubeadm collector's result as "kubeadm".
+        `found` also has the keys "root" and "container" (see answer.Answer), and "kubeadm" with the data of the kubeadm
+        collector.
         """
 
 
@@ -48,7 +54,8 @@ class Judge(Protocol):
 JUDGES: dict[str, Judge] = {
     module.__name__.rpartition(".")[2]: module for module in declared.modules(directory="host")
 }
-# By collector, the checks that use its data but are evaluated elsewhere: between hosts or on the control node.
+# Maps a module in module_utils/_host to the checks that use its data but are evaluated elsewhere: between hosts or on
+# the control node. They are named as affected if that module crashes or times out.
 _OTHER_CHECKS = {
     "identity": (
         "hostname_duplicate",
@@ -64,7 +71,7 @@ _OTHER_CHECKS = {
 
 
 def wants(host: Host, off: AbstractSet[str] = frozenset()) -> dict[str, Any]:
-    """Return the combined input of all collectors for this host.
+    """Return the combined input for the collectors in module_utils/_host, which gather data on this host.
 
     `off` has the ids of disabled checks. A collector is skipped if all of its checks are disabled.
     """
@@ -74,7 +81,7 @@ def wants(host: Host, off: AbstractSet[str] = frozenset()) -> dict[str, Any]:
     told: dict[str, Any] = {"etcd_member": host.is_etcd_member, "left_out": left_out}
     for module in JUDGES.values():
         if asks := getattr(module, "wants", None):
-            # _evaluate() calls wants() again and reports the exception.
+            # Ignore an exception for now: _evaluate() calls the module's wants() again and reports it then.
             with contextlib.suppress(Exception):
                 told.update(asks(host))
     return told
@@ -96,7 +103,8 @@ def judge(answer: Answer | None, host: Host) -> Judged:
 
 
 def _evaluate(module: Judge, found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    # If this raises, the collector did not get its input, and its empty result must not pass.
+    # Call wants() again only to see whether it raises. If it does, the host never got this module's input, and the
+    # resulting empty data must not count as a passed check.
     if asks := getattr(module, "wants", None):
         asks(host)
     return module.judge(found, host)

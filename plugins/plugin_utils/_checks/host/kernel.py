@@ -58,7 +58,7 @@ _OPTIONS = {
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """Return the kernel modules and options that the collector should look for."""
+    """Return the kernel modules and build options to look for on the host."""
     names = [
         name for options in _options(host).values() for each in options for name in each.split("|")
     ]
@@ -82,7 +82,7 @@ def _modules(host: Host) -> list[Mapping[str, Any]] | None:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/kernel.py."""
+    """Report missing kernel modules and build options. `found` is the data from module_utils/_host/kernel.py."""
     yield from isolated(_ID, _judge_modules, found, host)
     yield from isolated(_OPTION, _judge_options, found, host)
 

@@ -59,6 +59,7 @@ _FILES = {
     "ipv4": "/proc/sys/net/ipv4/ip_forward",
     "ipv6": "/proc/sys/net/ipv6/conf/default/forwarding",
 }
+# The cgroup controllers that kubeadm's SystemVerification requires, from
 # https://github.com/kubernetes/system-validators/blob/v1.12.1/validators/types_unix.go
 _CONTROLLERS = ("cpu", "cpuset", "devices", "freezer", "memory", "pids")
 # The controllers that a node needs even if kubeadm does not check them, by cgroup version. Without them, the kubelet
@@ -68,7 +69,7 @@ _ESSENTIAL = {1: ("cpu", "cpuacct", "cpuset", "memory"), 2: ("cpu", "memory")}
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """Return the Kubespray directories that the collector inspects."""
+    """Return the Kubespray directories in which to look for kubeadm's files on the host."""
     directories = host.settings.get("directories") or {}
     return {
         "kube_config_dir": directories.get("config"),
@@ -79,7 +80,10 @@ def wants(host: Host) -> dict[str, Any]:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/kubeadm.py."""
+    """Report an interrupted kubeadm run, and unmet kubeadm requirements.
+
+    `found` is the data from module_utils/_host/kubeadm.py.
+    """
     if not (host.is_control_plane or host.is_node):
         for check in CHECKS:
             yield Skipped(check.id, refusals.NEITHER)
@@ -184,7 +188,8 @@ def _reset(host: Host) -> str:
     program = shlex.quote(f"{told.get('bin_dir', '/usr/local/bin')}/kubeadm")
     config = told.get("kube_config_dir", "/etc/kubernetes")
     certificates = shlex.quote(told.get("kube_cert_dir", f"{config}/ssl"))
-    # A kubeadm-managed etcd member is reset too, because kubeadm requires an empty data directory.
+    # Keep etcd's data only if kubeadm does not manage etcd. If it does, the next kubeadm run requires an empty data
+    # directory.
     keep = "" if _etcd_by_kubeadm(host) else f"{KEEP_ETCD} "
     return f"{program} reset -f {keep}--cert-dir {certificates}"
 

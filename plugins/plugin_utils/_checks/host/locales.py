@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Check that the host has a UTF-8 locale, which Ansible needs for non-ASCII names, and its default locale."""
+"""Check that the host has a UTF-8 locale, and that its default locale is installed.
+
+Ansible needs a UTF-8 locale for non-ASCII names.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Comma
 from ..._text.outside import word
 from ..model import Finding, Host
 
-# Host data is untrusted, so suggested commands use only these files and variables, and names that match _LOCALE.
+# The (file, variable) pairs that can set the default locale. Host data is untrusted, so suggested commands use only
+# these, and only locale names that match _LOCALE.
 _LOCALE_PLACES = tuple(
     itertools.product(("etc/default/locale", "etc/locale.conf"), ("LANG", "LC_ALL"))
 )
@@ -60,7 +64,8 @@ def judge(found: Mapping[str, Any], _host: Host) -> Iterator[Finding]:
 def _installed(language: str, name: str, charset: str) -> list[Command]:
     """Return the commands that install a locale with apt, dnf and zypper.
 
-    Debian's locale-gen takes no argument, and removes any locale that is not in /etc/locale.gen.
+    The apt command uses localedef, because Debian's locale-gen takes no argument. It also adds the locale to
+    /etc/locale.gen, because locale-gen removes any that is not listed there.
     """
     of, _dot, rest = name.partition(".")
     of += rest[rest.index("@") :] if "@" in rest else ""

@@ -33,7 +33,8 @@ _LOGIN = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.@+\\-]{0,127}")
 _UNKNOWN_LOGIN = "LOGIN"
 _NAME = re.compile(r"[^\W][\w.-]{0,252}")
 _UNKNOWN_NAME = "an invalid name"
-# The reasons that _sudo.py generates itself. Any other reason is sudo's own output.
+# Matches the failure reasons that our own _sudo.py generates, which are safe to show unquoted. Any other reason is
+# sudo's output.
 _REASON = re.compile(
     r"sudo exited with status -?[0-9]{1,5}|cannot execute sudo: [A-Z][A-Za-z ]{1,60}"
 )
@@ -120,7 +121,7 @@ def _flag(value: object) -> bool:
 def _seconds(value: object) -> float:
     if isinstance(value, bool) or not isinstance(value, (int, float)):
         raise MeasuredError
-    # NaN fails this comparison too.
+    # The range test also rejects NaN, for which every comparison is false.
     if not 0 <= value < _MOST_SECONDS:
         raise MeasuredError
     return float(value)
@@ -148,7 +149,7 @@ def _reason(value: object) -> str:
 
 
 def _asked(value: object) -> str:
-    """Validate sudo's password prompt. Messages show it only in quotation marks."""
+    """Return sudo's password prompt as printable, truncated text. It is untrusted, so messages must quote it."""
     if not isinstance(value, str):
         raise MeasuredError
     return printable(value, _LONGEST_SAID)

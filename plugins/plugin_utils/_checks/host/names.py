@@ -29,12 +29,13 @@ CHECKS: tuple[Check, ...] = (
     Check("name_server_slow", "every name server answers quickly", "warn", Stage.NETWORK),
 )
 THRESHOLDS: dict[str, float] = {"name_server_ms": 300.0}
-# The source of the resolver configuration depends on the distribution; these are the two common ones.
+# The wording of fixes for where to set name servers. The right place depends on the distribution, so it names the two
+# common ones.
 _WHERE = "in the host's network configuration or /etc/systemd/resolved.conf"
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/names.py."""
+    """Report missing, unresponsive and slow name servers. `found` is the data from module_utils/_host/names.py."""
     servers = found["servers"]
     if servers is None:
         for check in CHECKS:

@@ -37,12 +37,13 @@ CHECKS: tuple[Check, ...] = (
         Stage.NETWORK,
     ),
 )
-# access_ip is not checked: it may be a NAT address that is not on the host.
+# The inventory variables whose address must be on one of the host's interfaces. access_ip is not among them, because it
+# may be a NAT address.
 _OWN = ("ip", "ip6")
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/network.py."""
+    """Check the host's addresses and default route. `found` is the data from module_utils/_host/network.py."""
     wanted = {name: str(host.variables[name]) for name in _OWN if host.variables.get(name)}
     yield from isolated("ip_not_on_interface", _addresses, found, wanted)
     yield from isolated("default_route_missing", _default_route, found, wanted)

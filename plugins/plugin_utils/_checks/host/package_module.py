@@ -30,7 +30,7 @@ _DEFAULT_PYTHON = "sed -n 's/^default-version = //p' /usr/share/python3/debian_d
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/package_module.py."""
+    """Report why Ansible's apt module would fail. `found` is the data from module_utils/_host/package_module.py."""
     dpkg, error, python = found["packages"] or {}, found["error"], found["python"]
     # Only warn on a deployed node, because many day-2 changes run no package task.
     report = block if refusals.runs(found["kubeadm"], host) else warn

@@ -24,7 +24,7 @@ CHECKS: tuple[Check, ...] = (
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/packages.py."""
+    """Report a locked dpkg or half-installed packages. `found` is the data from module_utils/_host/packages.py."""
     if not found["dpkg"]:
         for check in CHECKS:
             yield Skipped(check.id, "The host has no dpkg.")
@@ -33,7 +33,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         yield Unknown("apt_locked", "Only root can see which process holds the dpkg locks.")
     elif found["users"]:
         yield from isolated("apt_locked", lambda: [_locked(found["users"])])
-        # Packages that are being installed look half-installed.
+        # Packages look half-installed while an installation runs, so broken ones cannot be detected now.
         yield Unknown("packages_broken", "A package installation is in progress.")
         return
     yield from isolated("packages_broken", _broken, found)

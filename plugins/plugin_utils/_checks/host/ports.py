@@ -56,14 +56,14 @@ def _of_host(host: Host) -> Iterator[Mapping[str, Any]]:
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """Return the input of the port and firewall collectors."""
+    """Return the ports to look up on the host, in its open sockets and its firewall rules."""
     return {
         "ports": [{"protocol": protocol, "port": port} for protocol, port in needed(host)],
     }
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/ports.py."""
+    """Report required ports that another process uses. `found` is the data from module_utils/_host/ports.py."""
     wanted = needed(host)
     if not wanted:
         yield Skipped("port_taken", NO_PORTS)
@@ -95,7 +95,10 @@ def _bind_addresses(taken: Mapping[str, Any], host: Host) -> list[str]:
 
 
 def _shares_address(taken: Mapping[str, Any], host: Host) -> bool | None:
-    """Return whether the listener's address conflicts with a component's, or None if that depends on facts."""
+    """Return whether the existing listener `taken` is bound to an address that a cluster component needs.
+
+    Return None if the component's bind address depends on facts and is therefore unknown.
+    """
     ours = [host.variables.get(each, each) for each in _bind_addresses(taken, host)]
     theirs = _specific(taken["address"])
     if theirs is None or any(

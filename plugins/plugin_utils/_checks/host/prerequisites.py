@@ -101,7 +101,8 @@ def _within(addresses: list[str], ranges: list[str]) -> str:
 
 
 def _matches(patterns: list[str], texts: list[str]) -> bool:
-    # These are Go patterns. Python cannot evaluate POSIX classes ([:alpha:]) or pod environment references ($(NAME)).
+    # The patterns are Go regular expressions. Report unknown for those that Python would misread: POSIX classes
+    # ([:alpha:]) and references to the pod's environment ($(NAME)).
     try:
         if not any("[:" in each or "$(" in each for each in patterns):
             return any(re.search(each, text) for each in patterns for text in texts)
@@ -175,9 +176,10 @@ def _no_ntp(package: str, facts: _Facts) -> bool:
 
 
 class _Kind(NamedTuple):
-    """A kind of prerequisite.
+    """A kind of prerequisite, such as "this interface exists".
 
-    `message` and `fix` are format strings with the fields variable, value and found (the result of `violated`).
+    `violated(value, facts)` returns something true if the host does not meet it. `message` and `fix` are format strings
+    with the fields variable, value and found (the result of `violated`).
     """
 
     check: str
@@ -312,7 +314,7 @@ def wants(host: Host) -> dict[str, Any]:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/prerequisites.py."""
+    """Report each prerequisite that the host does not meet. `found` comes from module_utils/_host/prerequisites.py."""
     if host.settings.get("prerequisites") is None:
         yield from (Unknown(check.id, NO_SETTINGS) for check in CHECKS)
         return

@@ -29,7 +29,7 @@ def runs(state: Mapping[str, Any] | None, host: Host) -> bool:
     """
     if not (host.is_control_plane or host.is_node):
         return False
-    # These flags come from the same files that Kubespray tests.
+    # "ran" and "joined" reflect the same files that Kubespray tests to decide whether to run kubeadm.
     done = (state or {}).get("ran" if host.is_control_plane else "joined")
     return done is not True
 

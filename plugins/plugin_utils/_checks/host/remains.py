@@ -81,12 +81,12 @@ _ENGINES = {"docker.service": "docker", "crio.service": "crio", "containerd.serv
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """Return the etcd data directory. It is inspected on every host, because any host may be a former member."""
+    """Return the etcd data directory to inspect. Every host is inspected, because any may be a former etcd member."""
     return {"etcd_data_dir": (host.settings.get("directories") or {}).get("etcd")}
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/remains.py."""
+    """Report leftovers of other clusters and container runtimes. `found` comes from module_utils/_host/remains.py."""
     units = found["units"]
     yield from isolated("remains_of_cluster", _drop_ins, found, host)
     if units is None:
@@ -121,8 +121,8 @@ def _drop_ins(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     for each in found.get("commands", ()):
         unit, file = each["unit"], word(each["file"])
         if used.get(unit) and each["program"] != f"{programs}/{unit}":
-            # Otherwise only warn: a wrapper may start Kubespray's binary, and on a joined node the override evidently
-            # works.
+            # Block only if the drop-in starts another kubelet binary on a host that has not joined yet. Any other
+            # program may be a wrapper around Kubespray's binary, and on a joined node the override evidently works.
             is_other = each["program"].endswith("/kubelet") and _JOINED not in found["paths"]
             yield (block if is_other else warn)(
                 "remains_of_cluster",
@@ -156,8 +156,8 @@ def _products(units: Sequence[str], paths: Sequence[str]) -> Iterator[Finding]:
 def _kubernetes(found: Mapping[str, Any], host: Host, others: bool) -> Iterator[Finding]:
     """Report the files and services of a kubeadm or Kubespray cluster.
 
-    `others` is true if another distribution was found. It creates some of the same files, and removes them when it is
-    uninstalled.
+    `others` is true if a distribution such as k3s was found. Files that it also creates are then not reported, because
+    uninstalling it removes them.
     """
     active = [unit for unit in (_KUBELET, _ETCD) if unit in found["units"]]
     paths = [path for path in found["paths"] if path not in _OTHERS]
@@ -169,7 +169,8 @@ def _kubernetes(found: Mapping[str, Any], host: Host, others: bool) -> Iterator[
             "remains_of_cluster",
             f"Neither kubelet nor etcd runs here, but a previous cluster left {', '.join(paths)}: its certificates "
             "and data would conflict with a new cluster.",
-            # Do not suggest reset with --limit: Kubespray would need the facts of all other hosts.
+            # Suggest deleting the files on this one host. A reset with --limit would not work, because Kubespray needs
+            # the facts of all other hosts.
             "If that cluster is no longer needed, delete its files.",
             [
                 on_host(
@@ -214,7 +215,7 @@ def _engine(units: Sequence[str], chosen: str | None) -> Iterator[Finding]:
         )
         return
     for unit, engine in _ENGINES.items():
-        # Docker runs its own containerd.
+        # Do not report containerd separately if Docker runs, because it is part of Docker.
         of_docker = engine == "containerd" and "docker.service" in units
         if unit in units and engine != chosen and not of_docker:
             yield warn(

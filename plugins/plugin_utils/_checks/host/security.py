@@ -40,7 +40,7 @@ _INSTALLED_BY_KUBESPRAY = frozenset({"debian", "ubuntu", "suse", "opensuse", "sl
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/security.py."""
+    """Check SELinux and AppArmor. `found` is the data from module_utils/_host/security.py."""
     family = found["family"]
     if found["selinux"] == "enforcing":
         yield from isolated("selinux_enforcing", _enforcing, family, host.settings)

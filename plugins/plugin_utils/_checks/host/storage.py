@@ -54,8 +54,8 @@ CHECKS = (
         _REMOTE_TMP, "the SSH user can write to Ansible's temporary directory", "block", Stage.REACH
     ),
 )
-# The required free space. etcd: two databases at the 2 GiB quota. containerd: the images of one node. releases:
-# Kubespray's downloads.
+# The required free disk space. etcd needs room for two databases at the 2 GiB quota, containerd for the images of one
+# node, and "releases" for Kubespray's downloads.
 THRESHOLDS: dict[str, float] = {
     "etcd_free_gib": 4.0,
     "containerd_free_gib": 10.0,
@@ -66,22 +66,22 @@ THRESHOLDS: dict[str, float] = {
     "remote_tmp_free_gib": 0.1,
     # Block instead of warning if the free space is below this percentage of the required amount.
     "free_block_percent": 25.0,
-    # The kubelet evicts pods at 5 %.
+    # Just above the kubelet's eviction threshold of 5 % free inodes.
     "inodes_free_percent": 6.0,
 }
 _MB_IN_GIB = 1024
 
-# Checked in addition to the directories in the settings. Nothing is executed in /tmp, so noexec is allowed there.
+# The directories that are checked on every host, in addition to those in Kubespray's settings.
 _ALWAYS = {"root": "/", "etc": "/etc", "var": "/var", "tmp": "/tmp"}
 _CNI = "/opt/cni/bin"
 _EXECUTED = ("bin", "cni", "containerd", "kubelet")
-# Ignored if they are read-only on an immutable OS, where Kubespray uses other locations. The root file system of Fedora
-# CoreOS (composefs) also always appears full.
+# The directories that may be read-only on an immutable OS, because Kubespray uses other locations there. They are then
+# not checked at all, since the root file system of Fedora CoreOS (composefs) also always appears full.
 _ELSEWHERE = ("bin", "root")
 
 
 def wants(host: Host) -> dict[str, Any]:
-    """Return the directories that the collector inspects, by name."""
+    """Return the directories whose space and mount options are to be measured on the host, by name."""
     listed = host.settings.get("directories") or {}
     named = {name: path for name, path in listed.items() if isinstance(path, str)}
     if not host.is_etcd_member:
@@ -96,7 +96,7 @@ def wants(host: Host) -> dict[str, Any]:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/storage.py."""
+    """Check disk space, inodes and mount options. `found` is the data from module_utils/_host/storage.py."""
     mounts = found["mounts"]
     places = {name: {**place, **mounts[place["mount"]]} for name, place in found["places"].items()}
     if found["immutable"]:
@@ -171,7 +171,7 @@ def _inodes(places: Mapping[str, Mapping[str, Any]], wanted: float) -> Iterator[
         return
     short = {}
     for place in known:
-        # File systems that allocate inodes dynamically report a total of 0.
+        # Skip file systems that report a total of 0 inodes: they allocate inodes dynamically.
         if place["inodes"]:
             percent = 100 * place["inodes_free"] / place["inodes"]
             if percent < wanted:

@@ -51,7 +51,7 @@ def wants(host: Host) -> dict[str, Any]:
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/sysctl.py."""
+    """Report sysctl keys that are unknown or overridden at boot. `found` comes from module_utils/_host/sysctl.py."""
     if not wants(host)["sysctl_file"]:
         yield from (Unknown(check.id, NO_SETTINGS) for check in CHECKS)
         return
@@ -66,7 +66,8 @@ def _unknown(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif found["unknown"] is None:
         yield Unknown(_UNKNOWN, f"Cannot read {file}.")
     elif found["unknown"]:
-        # Ansible's module reloads the file only if it changes a value.
+        # An unknown key fails the run only if the file is reloaded, and Ansible's sysctl module does that only if it
+        # changes a value. So block only if Kubespray will change one.
         reloads = refusals.runs(found["kubeadm"], host) and any(
             each["certain"] and found["written"].get(each["key"]) != each["value"]
             for each in wanted.get("settings", ())

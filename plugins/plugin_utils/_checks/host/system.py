@@ -84,7 +84,7 @@ _VERSION = re.compile(r"\d+(\.\d+)*")
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """Evaluate the data from module_utils/_host/system.py."""
+    """Check the OS, kernel, memory, CPUs and swap. `found` is the data from module_utils/_host/system.py."""
     yield from isolated("os_unsupported", _os, found, host)
     yield from isolated("os_release_unlisted", distributions.judge_release, found, host)
     yield from isolated("architecture_unsupported", _architecture, found, host)
@@ -204,7 +204,8 @@ def _cgroup(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         found["kubeadm"], host, "SystemVerification"
     )
     version, kubernetes = found["cgroup"], host.settings.get("kube_version")
-    # This also works in a container, which sees the cgroup version of the underlying machine.
+    # cgroup v2 always passes. A host that is a container needs no special case: it sees the cgroup version of the
+    # underlying machine.
     if version == 2:
         return
     if not (host.is_control_plane or host.is_node):
@@ -264,7 +265,8 @@ def _memory(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 def _cpus(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     role = "control_plane" if host.is_control_plane else "node"
     own, cpus = host.thresholds[f"{role}_cpus"], found["cpus"]
-    # The default threshold mirrors kubeadm's minimum, so ignoring kubeadm's NumCPU check lifts it too.
+    # Our default CPU threshold for a control plane host is kubeadm's minimum. If the user makes kubeadm ignore its
+    # NumCPU check, lower ours to that of a worker too.
     same = host.is_control_plane and own == _KUBEADM_CPUS
     ignored = host.is_control_plane and refusals.ignored(host, "NumCPU")
     if same and ignored:
@@ -303,7 +305,7 @@ def _swap(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif swap and available is None:
         yield Unknown("swap_on", NOT_READ)
     elif (used := sum(each["used_mb"] for each in swap)) > (available or 0):
-        # If there is enough free memory, Kubespray disables swap itself.
+        # Kubespray disables swap itself, so block only if the swapped-out pages do not fit into the available memory.
         yield block(
             "swap_on",
             f"{used} MiB of swap are in use ({', '.join(each['name'] for each in swap)}) and only {available} MiB "

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Requirements of the API endpoint: Kubespray's docs/operations/ha-mode.md and docs/ingress/kube-vip.md."""
+"""Rules for the variables of the API endpoint: the load balancer, the local proxy and kube-vip.
+
+They follow Kubespray's docs/operations/ha-mode.md and docs/ingress/kube-vip.md.
+"""
 
 from __future__ import annotations
 

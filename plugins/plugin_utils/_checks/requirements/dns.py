@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Requirements of the DNS settings: Kubespray's docs/advanced/dns-stack.md and its Corefile templates."""
+"""Rules for the DNS variables. They follow Kubespray's docs/advanced/dns-stack.md and its Corefile templates."""
 
 from __future__ import annotations
 

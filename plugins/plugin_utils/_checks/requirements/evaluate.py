@@ -36,7 +36,7 @@ _MAX_SHOWN = 120
 def judge(values: Values, misshapen: Iterable[Finding] = ()) -> Judged:
     """Apply all rules to `values`, the variables of the first control plane host.
 
-    `misshapen` adds the findings about variables of the wrong type.
+    `misshapen` holds findings about variables of the wrong type, which are merged into the result.
     """
     variables = Variables(values)
     findings: list[Finding] = []

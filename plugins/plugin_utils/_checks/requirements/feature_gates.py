@@ -7,7 +7,7 @@
 
 """Detect feature gates that the requested Kubernetes version rejects.
 
-The binaries are not downloaded yet, so the gates are looked up in feature_gates.yml.
+The Kubernetes binaries cannot be asked, because they are not downloaded yet, so feature_gates.yml lists the gates.
 """
 
 from __future__ import annotations

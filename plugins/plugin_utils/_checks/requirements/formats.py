@@ -152,7 +152,8 @@ FORMATS: tuple[tuple[Condition, dict[Format, str]], ...] = (
         },
     ),
     (
-        # The name defaults to the load balancer's address, which is already checked.
+        # Check apiserver_loadbalancer_domain_name only if it differs from the load balancer's address. That address is
+        # its default, and is checked above.
         lambda v: (
             v["loadbalancer_apiserver"]
             and v["apiserver_loadbalancer_domain_name"] != v["loadbalancer_apiserver.address"]

@@ -37,7 +37,10 @@ class UnresolvedError(Exception):
 
 
 class Variables:
-    """Evaluates each variable once. A dotted name selects a key of a mapping; an unset variable is None."""
+    """Read access to Kubespray's variables for the rules. Each variable is evaluated only once.
+
+    A dotted name selects a key of a mapping, as in v["loadbalancer_apiserver.port"]. An unset variable is None.
+    """
 
     def __init__(self, values: Values) -> None:
         self.values = values

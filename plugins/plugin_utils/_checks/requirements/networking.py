@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Requirements of the network plugins (Kubespray's docs/CNI) and kubeadm's limits on subnets."""
+"""Rules for the variables of the network plugins (from Kubespray's docs/CNI), and kubeadm's limits on subnets."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def _peers(v: Variables, name: str) -> int:
 def _allocates_node_cidrs(v: Variables) -> bool:
     """Return whether Kubernetes allocates node CIDRs; only then does kubeadm validate the node prefix.
 
-    With Kube-OVN, kubeadm is given no pod subnet.
+    Kube-OVN counts as false because Kubespray then gives kubeadm no pod subnet.
     """
     return not (
         v.uses("kube-ovn")
@@ -93,7 +93,7 @@ def _subnets(stack: str, suffix: str, bits: int) -> Iterator[Rule]:
         ),
         f"{pool} (<{pool}>) is not within {pods} (<{pods}>). Kubespray refuses to create such a pool.",
         f"Set {pool}: <{pods}>. If Calico already has this pool, keep the value instead.",
-        # between_hosts/first_install.py blocks if the cluster is new.
+        # Only warn, because an existing pool keeps working. between_hosts/first_install.py blocks for a new cluster.
         "warn",
     )
 

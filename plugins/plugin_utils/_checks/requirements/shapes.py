@@ -22,8 +22,8 @@ from ..._kubespray.prediction.conditions import Conditions, defaults, has_lookup
 from ..._kubespray.settings.unread import places
 from ..._kubespray.settings.values import Values
 
-# Patterns for Jinja uses that fail on the wrong type, or iterate over a string's characters. A for loop and join also
-# accept a mapping.
+# Patterns that show how Kubespray's templates use the variable NAME: as a list, as any iterable (a for loop or join),
+# or as a mapping. With another type, such a use fails or iterates over a string's characters.
 _AS_LIST = r"""'loop': ['"]\{\{ *NAME *\}\}|\bNAME \+ |\+ NAME\b(?! *\|)"""
 _AS_ITERABLE = r"\bfor \w+ in NAME *-?%|\bNAME(, true\))?\)? *\| *join\b"
 _AS_MAPPING = r"\bNAME(\.(items|keys|values)\(| *\| *(dict2items|dictsort|combine)\b|\[)"
@@ -78,7 +78,11 @@ def _shape(value: object) -> str:
 
 
 def _used(index: source.Index, values: Values, name: str, use: str) -> str:
-    """Return the file of the first task that may run and matches `use` without testing the type, or ""."""
+    """Return the file of the first Kubespray task that uses the variable `name` as the pattern `use` describes.
+
+    Tasks that cannot run with these values, or that test the variable's type first, do not count. Return "" if there is
+    none.
+    """
     decided = Conditions(index, prepared(index, values))
     for task in (each for each in playbook(index).tasks if name in each.words):
         text = "".join([str(task.scopes), *map(index.text, task.templates)])

@@ -5,10 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Check that no host runs newer versions than this Kubespray installs: a partial upgrade cannot be rolled back.
+"""Check that no host runs a newer etcd or kubelet than the installed Kubespray would install.
 
-An upgrade replaces etcd and the first kubelet before any API server, and is recorded only when it finishes. Until then
-the older Kubespray appears to be the right one, and its playbooks would downgrade those binaries.
+This happens after an interrupted upgrade, which cannot be rolled back. An upgrade replaces etcd and the first kubelet
+before any API server, and is recorded only when it finishes. Until then the older Kubespray still appears to match the
+cluster, but its playbooks would downgrade those binaries.
 """
 
 from __future__ import annotations
@@ -58,7 +59,8 @@ def judge(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[Finding]:
 def _evaluate(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[Finding]:
     found, installs = programs(state), {"etcd": wanted.etcd, "kubelet": wanted.kubernetes}
     server = (live.control_plane(state) or {}).get("version") or ""
-    # The API server is newer too, which kubernetes_version_differs already reports.
+    # Do not report the kubelet if the API server is newer too: the check kubernetes_version_differs already reports
+    # that.
     if wanted.kubernetes and minor(server) > minor(wanted.kubernetes):
         found.pop("kubelet", None)
     newer = {

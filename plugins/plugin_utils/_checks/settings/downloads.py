@@ -113,7 +113,7 @@ def _algorithms(downloads: Mapping[str, Any]) -> Iterator[Problem]:
 
 def _references(values: Values, downloads: Mapping[str, Any]) -> Iterator[Problem]:
     for each in downloads["images"]:
-        # kubeadm's images are named after variables that have their own checks.
+        # Skip kubeadm's own images: their names are built from variables that other checks validate.
         if each["what"] != "kubeadm" and not reference.parse(each["name"]):
             yield block(
                 "image_reference_invalid",

@@ -7,8 +7,8 @@
 
 """Check that the inventory matches the live cluster, as reported by its hosts and .k8n/deployed.json.
 
-Kubespray does not compare them: its cluster.yml would create a second cluster, move members, or apply a network change
-only partially.
+Kubespray makes no such comparison. After a mismatch, its cluster.yml could create a second cluster, move etcd or
+control plane members, or apply a network change only partially.
 """
 
 from __future__ import annotations
@@ -44,7 +44,8 @@ LEFT = "control_plane_left"
 _MOVED, _SETTING = "cluster_member_moved", "cluster_setting_changed"
 _KUBESPRAY, _VERSION = "kubespray_changed", "kubernetes_version_differs"
 _UNREADABLE = "state_unreadable"
-# The checks whose findings an upgrade resolves.
+# The checks that report a version mismatch between Kubespray and the cluster. They are expected to fail until an
+# upgrade has finished.
 BY_UPGRADE = frozenset({_KUBESPRAY, _VERSION})
 _RUNS = Check(
     _VERSION,
@@ -113,11 +114,11 @@ def check(
     folder: Path | None,
     planned: Mapping[str, Sequence[str]] = MappingProxyType({}),
 ) -> dict[str, Any]:
-    """Return the result of deployed_check.
+    """Compare the inventory with the live cluster, and return the result of the deployed_check action.
 
     `folder` is the inventory directory, or None to ignore its state files. `planned` maps a group to the ordered hosts
-    that a plan is about to give it; that change is not reported. If `planned` has the key "upgrade", version
-    differences are not reported either. For the other arguments, see wanted_by() and judge().
+    that the apply playbook is about to give it; that change is not reported. If `planned` has the key "upgrade",
+    version differences are not reported either. For the other arguments, see wanted_by() and judge().
     """
     unreadable = dict(_unreadable(folder)) if folder else {}
     record = STATE.read(folder) if folder and FILE not in unreadable else None
@@ -173,9 +174,10 @@ def judge(
     states: Mapping[str, Mapping[str, Any]],
     planned: Mapping[str, Sequence[str]],
 ) -> Iterator[tuple[str, Finding]]:
-    """Yield (place, finding) pairs; the place is a host name or CLUSTER.
+    """Yield (host or CLUSTER, finding) for each difference between the inventory (`wanted`) and the live cluster.
 
-    `states` maps each host to its kubeadm_state result. For `planned`, see check().
+    `record` is the content of .k8n/deployed.json, and `states` maps each host to its kubeadm_state result. For
+    `planned`, see check().
     """
     # Unreachable hosts have a registered result too; leave them out.
     answers = {host: state for host, state in states.items() if "control_plane" in state}
@@ -192,8 +194,8 @@ def judge(
         return
     sources = {host: live.settings_of(answers[host], plugin) for host in runs}
     moved = dict(_moved(wanted, runs, answers))
-    # Compare only the first control plane host and the first etcd host: the expected values come from their variables,
-    # and other hosts may override them.
+    # Compare containerd's settings only on the first control plane host, and etcd's only on the first etcd host. The
+    # expected values come from those hosts' variables, and other hosts may override them.
     members = wanted.groups.get(ETCD) or control_plane_hosts
     for hosts, prefix in ((control_plane_hosts, "containerd_"), (members, "etcd_")) if runs else ():
         for host in hosts[:1]:
@@ -261,7 +263,8 @@ def _version(
             f"{wanted.kubernetes}. deploy runs Kubespray's cluster.yml, which does not upgrade a cluster: it would "
             "install kubelets that do not match the control plane.",
             f"To keep the cluster at {runs}, set kube_version: {runs}, or use the Kubespray that installed it.",
-            # The plan playbook works only for a cluster that has a state file.
+            # Suggest the plan playbook only if the cluster has a state file, which plan requires. Otherwise suggest
+            # Kubespray's own upgrade playbook.
             [
                 on_control_node(
                     PLAN if record else UPGRADE,
@@ -293,9 +296,10 @@ def _recorded(wanted: Wanted, record: Deployed) -> Iterator[tuple[str, Finding]]
 def _moved(
     wanted: Wanted, runs: Mapping[str, Mapping[str, Any]], asked: Collection[str]
 ) -> Iterator[tuple[str, Finding]]:
-    """Yield (group, finding) for each group that differs from the live state that the hosts report.
+    """Yield (group, finding) if the control plane or etcd group differs from what the live hosts report.
 
-    After an interrupted first deployment, only the first control plane host has an API server; that is accepted.
+    It is not a mismatch if only the first control plane host has an API server, as after an interrupted first
+    deployment.
     """
     control_plane_hosts = list(wanted.groups.get(CONTROL_PLANE, ()))
     strange = [host for host in runs if host not in control_plane_hosts]
@@ -311,7 +315,8 @@ def _moved(
     for host, found in runs.items():
         urls = [each for url in found["etcd"] for each in hosts_of([url])]
         was = [wanted.hosts.get(each) or word(each) for each in urls]
-        # With kubeadm-managed etcd, the API server connects to localhost, which does not identify the members.
+        # Compare only if the API server's etcd URLs identify the members. With kubeadm-managed etcd they point to
+        # localhost, and do not.
         known = not _LOCAL & set(urls) and (wanted.settled or wanted.hosts.keys() >= set(urls))
         if names and was and was != names and known:
             yield ETCD, _other(ETCD, names, was, f"according to the API server on {host}")

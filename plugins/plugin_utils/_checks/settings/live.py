@@ -42,8 +42,9 @@ def control_plane(state: Mapping[str, Any]) -> Mapping[str, Any] | None:
 def settings_of(state: Mapping[str, Any], plugin: object) -> Settings:
     """Return the live cluster settings that a control plane host reported, or {} if they are invalid.
 
-    `plugin` is the CNI plugin in the inventory. A different plugin is reported only if `plugin` is recognizable by its
-    files and has none on the host: custom_cni can install any plugin, and a plugin tried earlier leaves files.
+    `plugin` is the CNI plugin in the inventory. The result names a live plugin only if the host has files of another
+    one and none of `plugin`, which must be in _PLUGINS. Other files prove nothing: custom_cni can install any plugin,
+    and a plugin tried earlier leaves its files behind.
     """
     found, networks = control_plane(state) or {}, state.get("networks")
     names = " ".join(map(str, networks)) if isinstance(networks, list) else ""

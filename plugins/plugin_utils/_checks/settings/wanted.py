@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The desired cluster state from the inventory and the installed Kubespray, in the state file's terms."""
+"""The cluster that the inventory and the installed Kubespray describe, in a form comparable with deployed.json."""
 
 from __future__ import annotations
 
@@ -15,7 +15,8 @@ from typing import Any, NamedTuple
 from ..._inventory.deployed import Deployed, Settings, settings
 from ..deployed.model import addresses as addresses_in
 
-# The variables that set a host's member address. If none is set, Kubespray takes the address from the host's facts.
+# The variables that set the address under which a host joins the cluster. If none is set, Kubespray takes it from the
+# host's facts.
 _MEMBERS_BY = ("access_ip", "ip", "access_ip6", "ip6")
 
 
@@ -55,7 +56,7 @@ def wanted_by(
             network.get("pods") or (),
         )
     except ValueError:
-        # Kubespray's own assertion reports the invalid subnet.
+        # A subnet is invalid. Kubespray's own assertion reports that, so just leave these settings unknown.
         made = {}
     folders = found.get("directories") or {}
     etcd = found.get("etcd") or {}

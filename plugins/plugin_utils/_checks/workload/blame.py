@@ -18,11 +18,11 @@ from ..between_hosts.plan import Pair
 def blame(
     tried: Collection[Pair], failed: Collection[Pair]
 ) -> Iterator[tuple[str | None, list[Pair]]]:
-    """Yield (node at fault, its failed pairs), covering each failed pair once.
+    """Attribute failed (source, target) connections to nodes. Yield (node at fault, its failed pairs).
 
-    The node is None if everything failed and no single node stands out. A node is at fault if several connections in
-    one direction were tried and all failed. Each remaining pair goes to the node with the larger share of failures, or
-    to the target in a tie.
+    Each failed pair is yielded once. The node is None if everything failed and no single node stands out. A node is at
+    fault if several connections to it, or several from it, were tried and all failed. Each remaining pair goes to the
+    node with the larger share of failures, or to the target in a tie.
     """
     left = set(failed)
     if left == set(tried) and all(len({pair[end] for pair in left}) > 1 for end in (0, 1)):

@@ -7,7 +7,7 @@
 
 """Check that pods reach the external destinations that their hosts reach.
 
-A difference may be intended by a network policy, so it is only a warning.
+A failure is only a warning, because a network policy may block that traffic on purpose.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ ID = CHECKS[0].id
 
 
 def evaluate(workload: Workload) -> Iterator[tuple[str, Finding]]:
-    """Yield (host, finding) pairs."""
+    """Yield (host, finding) for each node whose test pod cannot reach a destination that the host itself reaches."""
     broken = {each.source for each in workload.probes if each.failed}
     for host, outcome in workload.nodes.items():
         tried = workload.egress.get(host, ())

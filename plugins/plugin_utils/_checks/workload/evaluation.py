@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""All checks of the workload test."""
+"""Run all checks of the workload test, which starts a test pod on each node and sends traffic between them."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ from .records import Workload
 
 
 def evaluate(cluster: Cluster, workload: Workload) -> dict[str, Judged]:
-    """Return the results for each host and the cluster. causes.explain() later hides those that have another cause."""
+    """Return the workload test's check results for each host and for CLUSTER.
+
+    Findings that are only a consequence of another are still included; causes.explain() hides them later.
+    """
     checks = {
         **dict.fromkeys(workload.nodes, startup.HOST_CHECKS + layers.CHECKS + egress.CHECKS),
         CLUSTER: startup.CLUSTER_CHECKS,
@@ -27,7 +30,7 @@ def evaluate(cluster: Cluster, workload: Workload) -> dict[str, Judged]:
     found = by_place(_findings(cluster, workload))
     results = {}
     for place in {**checks, **found}:
-        # Several layers can report the same network policy.
+        # Remove duplicates: several traffic checks can yield the same finding about a network policy.
         distinct = {repr(each): each for each in found.get(place, ())}
         results[place] = Judged().add(checks.get(place, ()), distinct.values())
     return results

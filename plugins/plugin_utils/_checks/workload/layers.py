@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The network layers that the workload test exercises: their probes, messages and fixes."""
+"""The kinds of traffic ("layers") that the workload test sends, such as pod to pod, Service and DNS.
+
+Each has its probes, its message and its fix.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +38,7 @@ NETWORK, _MTU, _HOST, _SERVICE, _API, _DNS, _NODE_PORT, KUBELET = (check.id for 
 
 
 class Layer(NamedTuple):
-    """One network layer: the kinds of probes that test it, and the wording of a failure.
+    """One kind of traffic in the workload test: the probes that test it, and the wording of a failure.
 
     `path` is a format string for the sources ({0}) and targets ({1}). If `any_backend` is true, a probe passes if any
     attempt succeeded. `everywhere` is the severity if all probes failed.
@@ -63,7 +66,8 @@ _MTU_FIX = (
     "the device or rule that drops large packets. If the MTUs are right, check the segmentation offload of the "
     "network interfaces."
 )
-# Within a check, the first layer that fails explains the later ones.
+# The order matters: of the layers with the same check id, only the first that fails is reported, because it explains
+# the later ones.
 LAYERS = (
     Layer(
         NETWORK, (kinds.POD, kinds.LOSS), "Pod network: traffic fails", _PODS,
@@ -96,7 +100,8 @@ LAYERS = (
         _SERVICE, (kinds.HOST_TO_SERVICE,), "Service: connections to a new ClusterIP fail",
         "from the host network of {0}", _KUBE_PROXY, any_backend=True,
     ),
-    # A warning, because hairpin traffic is off by default with kube-router.
+    # Only a warning: a pod may be unable to reach itself through a Service (hairpin traffic), which kube-router
+    # disables by default.
     Layer(
         _SERVICE, (kinds.SERVICE, kinds.HAIRPIN), "Service: not every endpoint of a new ClusterIP is reachable",
         "from pods on {0}",
@@ -118,7 +123,8 @@ LAYERS = (
         _NODE_PORT, (kinds.OWN_NODE_PORT,), "NodePort: connections fail", "from {0} to its own address",
         "Check nodePortAddresses and the log of kube-proxy, and the firewall on the affected nodes.", any_backend=True,
     ),
-    # NodePorts that work locally and are closed between all nodes are probably closed on purpose.
+    # Only a warning if it fails between all nodes: NodePorts that work locally but from no other node are probably
+    # firewalled on purpose.
     Layer(
         _NODE_PORT, (kinds.NODE_PORT,), "NodePort: connections fail", "from pods on {0} to the address of {1}",
         "Allow the NodePort range (kube_apiserver_node_port_range) between the nodes, and check that they masquerade "

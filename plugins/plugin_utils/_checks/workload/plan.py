@@ -23,8 +23,8 @@ from ..deployed.model import Cluster
 _PATIENCE_SECONDS = 20.0
 
 
-# After an API outage, kube-proxy and CoreDNS see no new Service until they reconnect. client-go backs off for up to
-# 60 s before it watches again, and once more before it lists.
+# The longest time after an API outage until kube-proxy and CoreDNS see new Services again. client-go backs off for up
+# to 60 s before it watches again, and once more before it lists.
 _RECONNECT_SECONDS = 130
 
 
@@ -75,17 +75,17 @@ def make(cluster: Cluster, left_out: Collection[str], wait: float, owner: str) -
         "hosts": {host: _participant(cluster, host) for host in hosts},
         "excluded": excluded,
         "patience": patience,
-        # "timeout" limits one task. "lifetime" covers the whole test, even if every node fails with Ansible's default
-        # of five forks.
+        # Two limits in seconds: "timeout" for one Ansible task, and "lifetime" for the whole test. The lifetime is long
+        # enough even if every node fails and Ansible has only its default of five forks.
         "timeout": timeout,
         "lifetime": 4 * timeout + math.ceil(len(hosts) * patience / 2),
     }
 
 
 def _until_reconnected(cluster: Cluster, api_hosts: Collection[str]) -> int:
-    """Return the seconds until clients have reconnected after an API outage.
+    """Return how many more seconds kube-proxy and CoreDNS may need to reconnect after an API server restart.
 
-    Clients need only one API server, so the one that has been up longest decides.
+    They need only one API server, so the one that has been up longest decides. The result can be negative.
     """
     ages = [
         (cluster.part(host, "control_plane") or {}).get("api_server_seconds") for host in api_hosts

@@ -35,7 +35,10 @@ _RECORD = {
 
 
 class Probe(NamedTuple):
-    """The result of a probe's last round. `source` equals `target` if the destination is a Service."""
+    """The final result of one traffic test from `source` to `target`, which are host names.
+
+    The two are equal if the destination is a Service.
+    """
 
     kind: str
     source: str
@@ -48,7 +51,7 @@ class Probe(NamedTuple):
 
 
 class Outcome(NamedTuple):
-    """How far the test got on a node: a constant from the states module, and the reason."""
+    """How far the workload test got on a node: a constant from the states module, and the reason."""
 
     state: str
     reason: str
@@ -95,7 +98,7 @@ def read(cluster: Cluster, results: Mapping[str, Any]) -> Workload:
         for each in record["probes"]
         if each["source"] in cluster.hosts
         and each["target"] in cluster.hosts
-        # A probe of a pod whose listener is not running proves nothing about the network.
+        # Drop probes of a test pod whose listener is not running: their failure proves nothing about the network.
         and (each["kind"] == kinds.KUBELET or each["target"] not in absent)
     ]
     notes = dict.fromkeys(record["note"] for record in records if record["note"])

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Identify a run of the workload test, so that a later run can tell that it was killed."""
+"""Identify a run of the workload test, so that a later run can delete the namespace of one that was killed."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def _machine() -> str:
 
 
 def owner(pid: int) -> str:
-    """Return the owner annotation for the run whose ansible-playbook process has this PID."""
+    """Return the value that marks a test namespace as owned by the ansible-playbook process with this PID."""
     return f"{_machine()}/{pid}"
 
 

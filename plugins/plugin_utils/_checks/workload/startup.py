@@ -54,7 +54,7 @@ _COMPONENTS = {
 
 
 def not_tested(reason: str) -> Problem:
-    """Return the warning for a test that the cluster prevented, in whole or in part."""
+    """Return the warning that the cluster, for example through a policy, prevented all or part of the workload test."""
     return warn(
         _TESTED,
         f"The workload test is incomplete: {reason}.",
@@ -71,7 +71,7 @@ def without_pod(check: str, outcome: Outcome) -> Finding:
 
 
 def evaluate(cluster: Cluster, workload: Workload) -> Iterator[tuple[str, Finding]]:
-    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
+    """Yield (host or CLUSTER, finding) for test pods that were not created, scheduled or started."""
     by_state: dict[str, dict[str, str]] = {}
     for host, outcome in workload.nodes.items():
         by_state.setdefault(outcome.state, {})[host] = outcome.reason

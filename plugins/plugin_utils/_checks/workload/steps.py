@@ -5,9 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The control node's side of each workload test step: build the request for a host and process its response.
+"""The control node's side of the workload test's steps: create, listen, probe and delete.
 
-The probe step returns one self-contained record per host, so that the records of several batches can be merged.
+Each function builds the request for a host and processes its response. The probe step returns a self-contained result
+per host, so that results from separate runs over batches of hosts can be merged.
 """
 
 from __future__ import annotations
@@ -68,14 +69,17 @@ def _found(result: Result, shape: object, on_error: str) -> Any:
 
 
 def _state_of(registered: Result, if_failed: str = states.INTERRUPTED) -> dict[str, Any]:
-    """Return the outcome of an earlier task, which may have timed out or found its host unreachable."""
+    """Return the state and reason from an earlier task's registered result.
+
+    If the task timed out or its host was unreachable, the result has no state, and `if_failed` is used.
+    """
     if "state" in registered:
         return _outcome(registered["state"], registered["reason"])
     return _outcome(if_failed, why_failed(registered))
 
 
 def create(plan: Result, execute: Execute) -> dict[str, Any]:
-    """Create the workload, and assign peers to the nodes whose test pods are running."""
+    """Create the test pods and their Service, and choose which other nodes each node with a running pod probes."""
     if plan.get("state") != states.RUNNING:
         return _state_of(plan, states.API_FAILED)
     keys = ("namespace", "owner", "lifetime", "patience", "hosts", "reference")
@@ -124,7 +128,11 @@ def listen(host: str, plan: Result, workload: Result, execute: Execute) -> dict[
 def probe(
     host: str, plan: Result, workload: Result, listener: Result, reference: Result, execute: Execute
 ) -> dict[str, Any]:
-    """Run the host's probes and return its record. `reference` is the record of the plan's reference host, if any."""
+    """Run the host's traffic tests, and return their results together with the state of its test pod.
+
+    `reference` is the same kind of result from the control plane host that takes part although --limit excludes it
+    (plan["reference"]), if there is one.
+    """
     record = {
         **_state_of(listener),
         "fault": workload.get("fault", ""),

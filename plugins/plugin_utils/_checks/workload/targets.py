@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Choose each node's probes. Except on API server hosts, their number does not grow with the cluster."""
+"""Choose the traffic tests (probes) that each node runs.
+
+Their number per node does not grow with the cluster, except on API server hosts, which probe every kubelet.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +53,8 @@ def of_pod(host: str, plan: Mapping[str, Any], workload: Mapping[str, Any]) -> I
             (kinds.POD, kinds.LOSS, kinds.MTU, kinds.STREAM), peer, pods[peer]["ips"], PORT
         )
         yield from _node_port(kinds.NODE_PORT, peer, plan, workload)
-    # The kubelet probes its own pods; an API server calls webhooks and aggregated APIs on any node.
+    # Test host-to-pod traffic where Kubernetes needs it: from each host to its local pod (kubelet probes), and from API
+    # server hosts to pods on other nodes too (webhooks and aggregated APIs).
     for target in (host, *(others if host in plan["api_hosts"] else ())):
         yield from _probes((kinds.HOST_TO_POD,), target, pods[target]["ips"], PORT)
     service = kinds.SERVICE if others else kinds.HAIRPIN
@@ -62,7 +66,10 @@ def of_pod(host: str, plan: Mapping[str, Any], workload: Mapping[str, Any]) -> I
 
 
 def of_api_server(workload: Mapping[str, Any]) -> Iterator[Probe]:
-    """Yield a probe of every kubelet, which requests its test pod's log, or its health if it has no test pod."""
+    """Yield one probe per node that tests the path from the API server to that node's kubelet.
+
+    The probe requests the test pod's log, or the kubelet's health if the node has no test pod.
+    """
     for host, pod in workload["pods"].items():
         if pod["node"]:
             yield {
@@ -85,9 +92,10 @@ def _probes(
 def _node_port(
     kind: str, target: str, plan: Mapping[str, Any], workload: Mapping[str, Any]
 ) -> Iterator[Probe]:
-    """Yield the NodePort probes of `target`.
+    """Yield the probes of the test Service's NodePort on the node `target`.
 
-    Kubernetes requires NodePorts on workers only, and kube-proxy serves them only within nodePortAddresses.
+    Only workers are probed, because Kubernetes requires NodePorts only there, and only at addresses within kube-proxy's
+    nodePortAddresses.
     """
     host = plan["hosts"][target]
     if not workload["node_port"] or not host["worker"]:

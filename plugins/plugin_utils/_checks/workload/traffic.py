@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Turn failed probes into findings that name the node, the direction and the layer."""
+"""Turn the workload test's failed probes into findings that name the node, the direction and the kind of traffic."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _UDP = (kinds.LOSS, kinds.MTU, kinds.DNS_UDP)
 
 
 def evaluate(workload: Workload, check: str) -> Iterator[tuple[str, Finding]]:
-    """Yield (place, finding) pairs for one check. A node without a finding has passed."""
+    """Yield (host or CLUSTER, finding) for one traffic check of the workload test. A node without one has passed."""
     covered: set[str] = set()
     affected: set[str] = set()
     for layer in (each for each in LAYERS if each.check == check):
@@ -75,12 +75,12 @@ def _is_denied(workload: Workload, layer: Layer) -> bool:
 
     def all_probes_fail(of: Layer) -> bool:
         probes = _of(workload, of)
-        # Network plugins let a node reach its own pods, whatever the policies.
+        # Ignore probes from a node to its own pod: network plugins allow that traffic whatever the policies say.
         relevant = [each for each in probes if each.source != each.target] or probes
         return bool(relevant) and all(each.failed == each.attempts for each in relevant)
 
     between_pods = next(each for each in LAYERS if each.check == NETWORK)
-    # A network policy cannot filter by packet size.
+    # A network policy cannot filter by packet size, so it does not explain a failure of large packets alone.
     by_size = layer.kinds[0] in (kinds.MTU, kinds.STREAM)
     return all_probes_fail(between_pods) or (not by_size and all_probes_fail(layer))
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The verdict of the workload test in one sentence, and its node-to-node matrix."""
+"""Summarize the workload test: one sentence with the verdict, and the failed probes between each pair of nodes."""
 
 from __future__ import annotations
 
