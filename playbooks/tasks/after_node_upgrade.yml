@@ -3,6 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs as the last of Kubespray's post_upgrade_hooks. These tasks uncordon the node themselves, because they must then
 # wait for its workloads, and Kubespray has no hook that runs after its own uncordon.
+- name: Wait until the kubelet and the static pods stay up
+  k8n.cluster.__internal.rollback.change_step:
+    step: stable
+
 - name: Uncordon the node
   k8n.cluster.node_drain:
     node: "{{ __k8n_roll.nodes[inventory_hostname] }}"

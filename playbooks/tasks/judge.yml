@@ -30,6 +30,14 @@
   run_once: true
   register: __k8n_cluster
 
+- name: Return the findings to apply, which decides whether to roll back
+  k8n.cluster.__internal.rollback.change_step:
+    step: findings
+    checked: __k8n_cluster
+    wanted: __k8n_whole
+  when: _k8n_change is defined
+  run_once: true
+
 - name: Read the versions and settings that Kubespray would install
   k8n.cluster.kubespray_settings:
   run_once: true

@@ -18,6 +18,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Mapping
 
+from .._host import processes
 from .._host.files import text
 from . import components, ownership, restarts
 from .ask import AskError, do, output
@@ -26,6 +27,7 @@ from .observation import Host, is_rolling, sets_key
 from .waiting import wait_until_ok
 
 _WAIT_SECONDS = 300.0
+_STABLE_SECONDS = 3
 _ROLLOUT_SECONDS = 1800.0
 
 
@@ -183,7 +185,9 @@ def _not_removed(crictl: str, sandbox: str) -> str | None:
 
 
 def _not_ready(host: Host, old: Component) -> str | None:
-    if not any(each.name == old.name and each.pid != old.pid for each in host.components()):
+    pids = [each.pid for each in host.components() if each.name == old.name and each.pid != old.pid]
+    # A process that rejects its configuration also runs for a moment.
+    if not pids or processes.seconds(pids[0], Path("/proc")) in range(_STABLE_SECONDS):
         return f"{old.name} is not running"
     if not old.name.startswith("kube-"):
         return None

@@ -12,9 +12,21 @@ from __future__ import annotations
 import glob
 import json
 import os
+import re
 
 _MAX_READ = 65536
 _MAX_TEXT = 300
+# klog, then etcd's JSON, then containerd's logfmt. etcd reports an invalid flag as a warning with an error.
+_SEVERITIES = tuple(
+    map(
+        re.compile,
+        (
+            r'^(Error:|panic:|containerd: |F\d{4})|"level":"(fatal|panic)"|level=fatal',
+            r'^E\d{4}|"level":"error"|level=error',
+            r'"level":"warn".*"error":',
+        ),
+    )
+)
 
 
 def exit_message(name: str, logs: str = "/var/log/pods") -> str | None:
@@ -22,8 +34,8 @@ def exit_message(name: str, logs: str = "/var/log/pods") -> str | None:
     paths = glob.glob(f"{logs}/kube-system_{name}-*/{name}/*.log")
     newest = sorted(((_changed(path), path) for path in paths), reverse=True)
     for _when, path in newest[:2]:
-        lines = _tail(path)
-        if telling := _most_relevant(lines):
+        lines = tail(path)
+        if telling := most_relevant(lines):
             return telling[:_MAX_TEXT]
     return None
 
@@ -35,7 +47,7 @@ def _changed(path: str) -> float:
         return 0.0
 
 
-def _tail(path: str) -> list[str]:
+def tail(path: str) -> list[str]:
     """The last lines that the container wrote."""
     try:
         with open(path, "rb") as file:
@@ -58,15 +70,10 @@ def _written(line: str) -> str:
         return ""
 
 
-def _most_relevant(lines: list[str]) -> str:
-    """Pick the line that best explains an exit.
-
-    Kubernetes components exit with `Error: ...` or a klog line of level F or E. Other klog lines are ignored.
-    """
-    for beginnings in (("Error:", "F"), ("E",)):
-        for line in reversed(lines):
-            level = line[:1] if line[1:5].isdigit() else line.split(" ", 1)[0]
-            if level in beginnings:
-                return line
+def most_relevant(lines: list[str]) -> str:
+    """Pick the line that best explains an exit: the last one of the highest severity, or else the last plain one."""
+    for severity in _SEVERITIES:
+        if found := next(filter(severity.search, reversed(lines)), None):
+            return found
     others = [line for line in lines if not line[1:5].isdigit()]
     return others[-1] if others else ""

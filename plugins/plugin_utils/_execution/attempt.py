@@ -71,6 +71,9 @@ def recorded(directory: Path, name: str) -> Iterator[None]:
 def _end(directory: Path, name: str, own: operation.Attempt, state: str) -> None:
     with operation.editing(directory) as record:
         own = record.attempts.get(name, own)
+        if own.state == operation.FINISHED:
+            record.forget(name)
+            return
         own.state, own.log = state, journal.Operation.read(journal.own()).log
         if state == operation.FINISHED:
             # This run has verified the cluster, so also forget an unfinished restore or up. Repeating that restore

@@ -94,3 +94,5 @@ class Execution(NamedTuple):
     folder: Path
     call: Callable[[Sequence[str]], int]
     say: Callable[[str], None]
+    # The digest of the plan.
+    digest: str = ""

@@ -24,6 +24,7 @@ from .steps import (
     renew,
     repair,
     restart,
+    rollback,
     settings,
     settle,
     upgrade,
@@ -33,6 +34,7 @@ from .steps import (
 # etcd comes first, because other steps need its final members. Hosts join before others leave, so that evicted pods
 # have room. Settings come last, because an earlier full run applies most of them.
 KINDS: list[type[Step]] = [
+    rollback.Rollback,
     restore.Restore,
     rejoin.Rejoin,
     reinstall.Reinstall,

@@ -20,7 +20,7 @@ from .._ansible.refused import RefusedError
 from .._text.outside import is_word, show
 
 CONFIRM, REPAIR, ACCEPT_BUDGETS = "k8n_confirm", "k8n_repair", "k8n_accept_budgets"
-FULL_RUN, DEAD = "k8n_full_run", "k8n_accept_dead"
+FULL_RUN, DEAD, ROLLBACK = "k8n_full_run", "k8n_accept_dead", "k8n_rollback"
 
 
 class Options(NamedTuple):
@@ -66,10 +66,10 @@ def read(extra: Mapping[str, Any], variables: Mapping[str, Any]) -> Options:
     )
 
 
-def flag(variables: Mapping[str, Any], name: str) -> bool:
-    """Return a boolean variable, or False if it is unset. Raises RefusedError."""
+def flag(variables: Mapping[str, Any], name: str, default: bool = False) -> bool:
+    """Return a boolean option, or `default` if it is not set. Raises RefusedError."""
     try:
-        return bool(boolean(variables.get(name, False)))
+        return bool(boolean(variables.get(name, default)))
     except TypeError as exc:
         raise RefusedError(
             "", f"{name} is {show(variables[name])}; expected true or false."

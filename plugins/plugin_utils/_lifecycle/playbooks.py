@@ -19,8 +19,8 @@ KUBESPRAY, SNAPSHOT = "k8n.cluster.kubespray", "k8n.cluster.snapshot"
 DEPLOY, ACTIVATE = "k8n.cluster.deploy", "k8n.cluster.activate"
 PREPARE, PREFLIGHT = "k8n.cluster.prepare", "k8n.cluster.preflight"
 # Both run preflight first. RECONFIGURE then runs Kubespray; PREFLIGHT_WITH_FACTS gathers the facts that a later run
-# with --limit needs.
-RECONFIGURE, PREFLIGHT_WITH_FACTS = "k8n.cluster.reconfigure", "k8n.cluster.preflight_with_facts"
+# Preflight, and in the same run the facts that a later run with --limit needs.
+PREFLIGHT_WITH_FACTS = "k8n.cluster.preflight_with_facts"
 VERIFY, ADOPT = CHECKS = ("k8n.cluster.verify", "k8n.cluster.adopt")
 # Kubespray's tags for the local load balancer through which each kubelet reaches the API servers.
 BALANCERS = "haproxy,nginx"
@@ -73,6 +73,26 @@ class OnRunners(list[str]):
     ) -> None:
         super().__init__([KUBESPRAY, *limit(*hosts), *extra_vars(**variables)])
         self.hosts, self.variables, self.drains, self.dead = hosts, variables, drains, dead
+
+
+class InWaves(list[str]):
+    """A run of Kubespray that the executor splits. `each_wave` is the command that it runs with --limit.
+
+    `hosts` are those with a changed value. `is_complete` is true if the unsplit command runs last. If
+    `control_plane_first` is true, all control plane hosts take part, before any other host.
+    """
+
+    def __init__(
+        self,
+        command: Command,
+        each_wave: Command,
+        hosts: Sequence[str],
+        control_plane_first: bool = False,
+        is_complete: bool = True,
+    ) -> None:
+        super().__init__(command)
+        self.each_wave, self.hosts = each_wave, hosts
+        self.control_plane_first, self.is_complete = control_plane_first, is_complete
 
 
 def before_batches(playbook: str) -> list[Command]:

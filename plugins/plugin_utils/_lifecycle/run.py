@@ -12,6 +12,7 @@ from __future__ import annotations
 import shlex
 import time
 from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -28,7 +29,9 @@ from .effects import outcome
 from .effects.verdicts import Status
 from .model import STATE, Plan
 from .playbooks import CHECKS
-from .step import Step
+from .rollback import undo
+from .rollback.trial import Trial
+from .step import Step, StepError
 
 SAVED = STATE.path
 STOPPED = "\nSTOPPED"
@@ -90,44 +93,64 @@ def execute(
     say: Callable[[str], None],
     runners: Runners | None = None,
     done: int = 0,
+    digest: str = "",
 ) -> int:
     """Run the steps, skipping the first `done`. Return the exit status of the first failure, or 0.
 
     `call` runs ansible-playbook.
     """
-    execution = Execution(folder, call, say)
+    execution = Execution(folder, call, say, digest)
     for number, step in enumerate(steps[done:], done + 1):
         say(f"\nSTEP {number} of {len(steps)}: {step.title}")
-        began = time.monotonic()
-        operation.note_step(folder, f"step {number} of {len(steps)} ({step.title})")
-        for path, content in step.files().items():
-            private_file.write(folder / path, content)
+        began, name = time.monotonic(), f"step {number} of {len(steps)} ({step.title})"
+        operation.note_step(folder, name)
         checked = any(before.members for before in steps[: number - 1])
         context = RunContext(inventories, folder, checked)
-        work = step.for_runners(runners.groups) if runners else None
-        send = runners.prepare(work) if runners and work else None
-        if runners and send:
-            context = context._replace(remote=work, groups=runners.groups)
-        runs = [*step.commands(context)]
-        for arguments in [[*step.first_run], *runs] if step.first_run and number == 1 else runs:
-            if arguments is runs[0]:
-                step.start(folder)
-            if code := send() if send and arguments is work else step.run(arguments, execution):
-                for cleanup in step.cleanup(arguments, folder):
-                    step.run(cleanup, execution)
-                say(
-                    f"{STOPPED} in step {number} of {len(steps)} ({step.title}), at {arguments[0]}. "
-                    f"{_stopped(step, arguments)}"
-                )
-                return code
+        try:
+            code, why = _run_step(step, context, execution, runners, is_first=number == 1)
+        except StepError as exc:
+            code, why = 1, f". {exc}"
+        if code:
+            say(f"{STOPPED} in {name}{why}")
+            return code
         try:
             step.finish(folder)
+            if step.is_protected or step.activates:
+                undo.finish(folder)
             took = {**times(folder), step.kind: round(time.monotonic() - began, 1)}
             TIMES.write(folder, TIMES.dumps({"seconds": took}))
         except StateError as exc:
             say(f"{STOPPED} after step {number} of {len(steps)}: {exc}")
             return 1
     return 0
+
+
+def _run_step(
+    step: Step, context: RunContext, execution: Execution, runners: Runners | None, is_first: bool
+) -> tuple[int, str]:
+    """Return the status of the first command that fails, and the text that follows the step's name."""
+    folder = execution.folder
+    for path, content in step.files().items():
+        private_file.write(folder / path, content)
+    work = step.for_runners(runners.groups) if runners else None
+    send = runners.prepare(work) if runners and work else None
+    if runners and send:
+        context = context._replace(remote=work, groups=runners.groups)
+    runs = [*step.commands(context)]
+    trial = Trial(step, execution, runs) if step.is_protected else None
+    run_one = trial.run if trial else partial(step.run, execution=execution)
+    for arguments in [[*step.first_run], *runs] if step.first_run and is_first else runs:
+        if arguments is runs[0]:
+            step.start(folder)
+            if not trial:
+                undo.attempt(folder, step.activates)
+        if code := send() if send and arguments is work else run_one(arguments):
+            for cleanup in step.cleanup(arguments, folder):
+                step.run(cleanup, execution)
+            if trial and (contained := trial.contain(arguments)):
+                return code, f". {contained}"
+            return code, f", at {arguments[0]}. {_stopped(step, arguments)}"
+    return 0, ""
 
 
 def run(
@@ -140,7 +163,7 @@ def run(
 ) -> int:
     """Execute a saved plan, and delete it once it is done."""
     operation.begin(folder)
-    if code := execute(plan.steps, inventories, folder, call, say, runners):
+    if code := execute(plan.steps, inventories, folder, call, say, runners, digest=plan.digest):
         return code
     # An upgrade stays unfinished after a host's recovery, and while a dead host is left out.
     is_upgrading = operation.read(folder).upgrade and not plan.steps[-1].verifies

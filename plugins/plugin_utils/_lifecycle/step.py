@@ -28,6 +28,10 @@ from .playbooks import (
 OPTIONAL = {"optional": True}
 
 
+class StepError(Exception):
+    """A step has failed, and the message is its complete explanation."""
+
+
 @dataclass(frozen=True)
 class Step(ABC):
     """A step of a plan: one playbook for some hosts. Class methods plan steps; fields are saved in plan.json.
@@ -57,6 +61,8 @@ class Step(ABC):
     changes_etcd_members: ClassVar[bool] = False
     # Whether the step resets hosts, which the user must confirm with the cluster name.
     resets_hosts: ClassVar[bool] = False
+    # Whether the executor runs it as a Trial: saved first, in waves, and rolled back after a failure.
+    is_protected: ClassVar[bool] = False
     needs_ready_hosts: ClassVar[bool] = True
     needs_valid_certificates: ClassVar[bool] = True
 

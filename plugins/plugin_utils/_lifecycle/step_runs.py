@@ -13,9 +13,22 @@ from collections.abc import Iterator, Sequence
 
 from . import playbooks
 from .context import RunContext
-from .effects.model import STEP
-from .playbooks import ACTIVATE, AFTER_STEP, KUBESPRAY, SNAPSHOT, Command, extra_vars, limit
+from .differences.changes import UPGRADE_SETUP
+from .effects.model import CHECKPOINT, STEP
+from .playbooks import (
+    ACTIVATE,
+    AFTER_STEP,
+    KUBESPRAY,
+    SNAPSHOT,
+    Command,
+    InWaves,
+    extra_vars,
+    limit,
+)
 from .step import Step
+
+# API servers that differ in these settings cannot read each other's Secrets, or cannot share one endpoint.
+ALL_AT_ONCE = ("kube_encrypt", "kube_apiserver_port")
 
 
 def snapshot(step: Step) -> Command:
@@ -49,7 +62,11 @@ def skipped(step: Step) -> tuple[str, ...]:
 
 
 def settings(step: Step, before_run: bool = False) -> list[str]:
-    follow_ups = [each for each in step.follow_ups if each["before_run"] == before_run]
+    follow_ups = [
+        each
+        for each in step.follow_ups
+        if each["before_run"] == before_run and each["action"] != CHECKPOINT
+    ]
     given = {"names": step.activates, "follow_ups": follow_ups, "restart": not before_run}
     return extra_vars(**{STEP: given}) if step.activates else []
 
@@ -79,11 +96,26 @@ def check(step: Step, context: RunContext, *command: str) -> Iterator[Command]:
         ]
 
 
+def in_waves(step: Step, command: Command, *tags: str) -> Command:
+    """Return a run of cluster.yml as one that the executor splits, unless the hosts must change together."""
+    if not step.is_protected or any(name.startswith(ALL_AT_ONCE) for name in step.settings):
+        return command
+    # Otherwise every wave would renew the certificates of all etcd members.
+    given = extra_vars(**step.variables, force_etcd_cert_refresh=False)
+    each_wave = [KUBESPRAY, *tags, *given, *skipped(step)]
+    return InWaves(command, each_wave, step.hosts, bool(step.variables.get(UPGRADE_SETUP)))
+
+
 def deploy(step: Step) -> Iterator[Command]:
     given = extra_vars(**step.variables)
-    yield from (snapshot(step), *before_kubespray(step))
+    # deploy prepares the hosts too, but the waves come before it.
+    yield from (
+        snapshot(step),
+        *([[playbooks.PREPARE]] if step.is_protected else []),
+        *before_kubespray(step),
+    )
     # deploy also activates and verifies, but it records no settings if it skips tags.
-    yield [playbooks.DEPLOY, *given, *skipped(step), *settings(step)]
+    yield in_waves(step, [playbooks.DEPLOY, *given, *skipped(step), *settings(step)])
     if skipped(step):
         yield from after_kubespray(step)
         yield [playbooks.VERIFY, *playbooks.AFTER_DEPLOY, *given, *settings(step)]

@@ -27,6 +27,7 @@ from .effects.verdicts import Verdict
 from .messages import Refusal
 from .model import Plan
 from .options import REPAIR
+from .rollback import wording
 from .step import Step
 
 
@@ -54,6 +55,7 @@ def lines(
             else f"   Kubespray's {step.playbook}.yml{limit}{tags}{variables}"
         )
         yield from (line for each in step.effects for line in fix_lines(each, "   "))
+        yield from (f"   {line}" for line in wording.promise(step))
         if step.kind in times:
             minutes, seconds = divmod(round(times[step.kind]), 60)
             yield f"   The last step of this kind took {minutes}:{seconds:02}."

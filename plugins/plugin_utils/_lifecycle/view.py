@@ -22,7 +22,7 @@ from .._checks.settings.wanted import is_upgrade, wanted_by
 from .._files.snapshots import store
 from .._files.snapshots.options import Options as SnapshotOptions
 from .._files.snapshots.options import StoreError
-from .._files.state import operation
+from .._files.state import operation, rollback
 from .._inventory import deployed
 from .._kubespray import collection
 from .._kubespray.settings import chosen
@@ -75,6 +75,7 @@ class View(LiveView):
         baseline = drift.finished(drift.STATE.read(self.folder) or {}, self.record)
         operations = operation.read(self.folder)
         self.begun, self.is_applying = operations.upgrade, bool(operations.started)
+        self.unfinished = rollback.read(self.folder)
         self.snapshot = _newest_snapshot(self.groups, self.hostvars)
 
         # The requested versions and options.
@@ -150,9 +151,15 @@ class View(LiveView):
         if before is None:
             unknown = changes.NOTHING._replace(compared=False, drifted=[*self.drifted])
             return SettingsDiff(history.plain, unknown, risks, history=history)
+        # A failed step may have applied a value that the inventory no longer has.
+        attempted = self.unfinished.attempted
+        reverted = {*attempted} - {*history.changed(before.hosts)} if attempted else set()
         changed = changes.find(
             history,
-            effects.corrected(before.hosts),
+            {
+                host: {**digests, **dict.fromkeys(reverted, "differs")}
+                for host, digests in effects.corrected(before.hosts).items()
+            },
             [*self.drifted],
             changes.unset_facts(self.files),
             unused=effects.unused,
@@ -162,7 +169,10 @@ class View(LiveView):
             f"{name}: recorded as deployed, but {why}" for name, why in effects.contradicted.items()
         ]
         for name, hosts in changed.hosts.items():
-            lines += () if name in effects.contradicted else history.describe(name, hosts)
+            if name in reverted:
+                lines.append(f"{name}: an unfinished apply may have set another value")
+            elif name not in effects.contradicted:
+                lines += history.describe(name, hosts)
         lines += (
             f"{name}: needs no step, because it only affects how later runs work"
             for name in changed.elsewhere

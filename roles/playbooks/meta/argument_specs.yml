@@ -356,6 +356,10 @@ argument_specs:
         - *identity
         - *workloads
         - *closing
+        - k8n_rollback:
+            description: Roll back a failed change of settings. If false, the failed state is kept for debugging.
+            type: bool
+            default: true
         - &wipe
           k8n_reset:
             description: Cluster name that confirms a host reset without a prompt; only with C(-e).

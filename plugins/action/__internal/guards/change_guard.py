@@ -6,9 +6,12 @@
 
 from __future__ import annotations
 
+import os
 from typing import Any, ClassVar
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.commands import playbook
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     say,
@@ -16,6 +19,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard, text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import STEP
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
 
 class ActionModule(ControllerAction):
@@ -41,4 +46,17 @@ class ActionModule(ControllerAction):
             )
         for line in guard.confirmations(risks, confirmed):
             say(line)
+        if (
+            before
+            and history
+            and STEP not in os.environ
+            and (changed := history.changed(before.hosts))
+        ):
+            say(
+                Fix(
+                    f"\nWARNING: this run applies changed settings to all its hosts at once, and nothing is rolled "
+                    f"back if they fail: {some(changed)}. k8n.cluster.apply tries them on one host first.",
+                    [playbook("plan", purpose="To do that instead, stop this run. Then")],
+                )
+            )
         return {"confirmed": sorted({risk.variable for risk in risks})}

@@ -25,7 +25,11 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import git, operation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import (
+    git,
+    operation,
+    rollback,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import (
     deployed,
@@ -215,6 +219,8 @@ class ActionModule(ControllerAction):
                 )
                 text = history.text(digests, installed)
                 recorded.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
+                if installed and not self._task.check_mode:
+                    rollback.clear(folder)
                 if arguments["adopt"]:
                     _show_edits(history, folder, arguments["observed"])
         except Exception as exc:  # only warn: the cluster is healthy, and only plan needs the file

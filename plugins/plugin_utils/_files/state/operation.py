@@ -166,6 +166,14 @@ def end(directory: Path) -> None:
         record.started, record.upgrade = 0, None
 
 
+def abandon(directory: Path) -> None:
+    """Record that the running apply was rolled back, so that there is nothing to resume."""
+    with editing(directory) as record:
+        record.started = 0
+        if APPLY in record.attempts:
+            record.attempts[APPLY].state = FINISHED
+
+
 def note_step(directory: Path, step: str) -> None:
     with editing(directory) as record:
         for attempt in record.attempts.values():

@@ -94,7 +94,19 @@ class Renderer:
                 self._rendered[id(task)] = None
         return [self._rendered[id(task)] for task in tasks]
 
-    def _task(self, task: Task) -> Iterator[Output]:
+    def each_item(self, task: Task, template: Any) -> list[str]:
+        """Return the value of a template for each item of the task's loop; nothing if it cannot be predicted."""
+        try:
+            values = self._values_of(task)
+            items = loop_items(task.entry, values) if is_loop(task.entry) else [None]
+            return [
+                str(self._evaluate(template, values.beside({"item": item})))
+                for item in ([UNKNOWN] if items is None else items[:_MAX_ITEMS])
+            ]
+        except (_UnpredictableError, RecursionError, *ERRORS):
+            return []
+
+    def _values_of(self, task: Task) -> Values:
         local = self._index.variables(task.role, "vars")
         for scope in task.scopes:
             local |= scope.entry.get("vars", {})
@@ -103,7 +115,10 @@ class Renderer:
             for name, value in local.items()
         }
         search = {"ansible_search_path": [f"{self._index.root}/roles/{task.role}"]}
-        values = self._values.beside({**local, **self._facts, **search})
+        return self._values.beside({**local, **self._facts, **search})
+
+    def _task(self, task: Task) -> Iterator[Output]:
+        values = self._values_of(task)
         is_certain = bool(self._conditions.runs(task))
         if "set_fact" in task.entry:
             yield from self._set_facts(task, values, is_certain)

@@ -157,6 +157,10 @@ class History:
             old = _as_default(disclosure.value(self._chosen, host, name, default=True))
         return f"{old} -> {new if source else _as_default(new)} ({origin})"
 
+    def is_hidden(self, name: str, host: str) -> bool:
+        """Return whether the variable's value must not be shown."""
+        return disclosure.value(self._chosen, host, name) is None
+
     def old_value(self, name: str, host: str) -> str | None:
         """Return the variable's last deployed value as JSON, or None if it was not stored.
 

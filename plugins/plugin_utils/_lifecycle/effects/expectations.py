@@ -28,7 +28,7 @@ from ..._kubespray.reach import Roles
 from ..._kubespray.settings.history import History
 from ..risks.manual_edits import old_value, old_values
 from . import remedies
-from .model import Check, Expected, FollowUp, nothing
+from .model import CHECKPOINT, Check, Expected, FollowUp, nothing
 
 # Skip variables that more tasks than this read, such as directories. The second limit is for unchanged variables.
 _MAX_TASKS, _MAX_TASKS_UNCHANGED = 60, 6
@@ -204,6 +204,8 @@ class Builder:
             if patch := remedies.pool_patch(change, values):
                 advice = "Change Calico's IP pool first, because Kubespray refuses to. Pod traffic may be interrupted."
                 found.update({"advice": advice, "commands": [patch], "is_precondition": True})
+            for path in remedies.outdated_checkpoints(change) if found["is_changed"] else ():
+                self._follow(found, CHECKPOINT, path, hosts)
             found["notes"] += [_MTU] if output.kind == "pod_mtu" else []
             for check, target in self._checks(change._replace(output=output), hosts):
                 found["checks"].append(check)

@@ -15,6 +15,8 @@ from typing import TypedDict
 # The extra variable in which apply passes a step's settings and follow-up actions to a child run.
 STEP = "k8n_step_settings"
 IGNORED = "k8n_ignore_live_settings"
+# The follow-up action that drains a node and deletes a checkpoint of its kubelet. The executor runs it, in each wave.
+CHECKPOINT = "checkpoint"
 
 
 class _Deletion(TypedDict, total=False):

@@ -22,10 +22,10 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation i
 from ..._kubespray.settings.chosen import Digests
 from ..._text.fixes import extended
 from ..._text.words import some
-from ..messages import Refusal
+from ..messages import KUBELET_RESTARTS, Refusal
 from ..step import Step
 from . import remedies, verdicts
-from .model import Expectations, Expected
+from .model import CHECKPOINT, Expectations, Expected
 from .verdicts import Status
 
 _KEPT = {FOREIGN: "of another tool or a manual edit", UNSEEN: "it could not be read"}
@@ -103,9 +103,11 @@ class Effects:
                 if each["commands"] and not each["is_precondition"]
             ),
         ]
+        drains = any(each["action"] == CHECKPOINT for each in follow_ups)
+        own = [each for each in steps[last].effects if not (drains and each == KUBELET_RESTARTS)]
         step = replace(
             steps[last],
-            effects=(*steps[last].effects, *dict.fromkeys(effects)),
+            effects=(*own, *dict.fromkeys(effects)),
             activates=tuple(names),
             follow_ups=tuple(follow_ups),
         )

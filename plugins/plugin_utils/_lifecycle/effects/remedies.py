@@ -24,6 +24,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ownership imp
 from ..._kubespray.prediction.difference import Change, patterns
 from ..._kubespray.prediction.outputs import Output
 from ..._kubespray.settings.values import Values
+from .model import CHECKPOINT
 
 # Leftover files that stay in effect. Any other file is unused without its setting, or predates Kubespray.
 _ACTIVE_FILE = re.compile(
@@ -42,7 +43,22 @@ _IN_USE = re.compile(
 )
 _POOL_MODES = (".spec.vxlanMode", ".spec.ipipMode")
 _ENCRYPTION = ("kube_encrypt_secret_data", "kube_encryption_resources")
+# The kubelet exits if these no longer match its checkpoint. For each manager: its policy, and what it reserves.
+_MANAGERS = {
+    "/var/lib/kubelet/cpu_manager_state": (
+        re.compile(r"cpu-?manager-?policy\W+static", re.IGNORECASE),
+        re.compile(r"cpuManagerPolicyOptions|reservedSystemCPUs|(kube|system)Reserved\.cpu"),
+    ),
+    "/var/lib/kubelet/memory_manager_state": (
+        re.compile(r"memory-?manager-?policy\W+static", re.IGNORECASE),
+        re.compile(r"reservedMemory"),
+    ),
+}
 _SENTENCES = {
+    CHECKPOINT: (
+        "One node at a time is drained, so that its kubelet can start without {}. Pods without a controller and "
+        "data in emptyDir volumes are lost."
+    ),
     "file": "The file {} is deleted.",
     "line": "{1} is removed from {0}.",
     "unit": "{} is disabled.",
@@ -140,6 +156,23 @@ def after_change(change: Change) -> str:
         return "recreate"
     # Kubespray appends the line only if it is absent. A line that the old value did not write belongs to the user.
     return "line" if output.kind == "line" and not change.is_new else ""
+
+
+def outdated_checkpoints(change: Change) -> Iterator[str]:
+    """Yield the kubelet's checkpoint files that contradict its changed configuration."""
+
+    def text(entries: frozenset[Entry]) -> str:
+        return "\n".join(f"{name} {value}" for name, value in entries)
+
+    if change.output.kind == "file" and "/kubelet" in change.output.target:
+        changed = text(change.added | change.removed)
+        for path, (policy, reserved) in _MANAGERS.items():
+            is_static = bool(policy.search(text(change.output.entries)))
+            was_static = bool(
+                policy.search(text((change.output.entries - change.added) | change.removed))
+            )
+            if is_static != was_static or (is_static and reserved.search(changed)):
+                yield path
 
 
 def comes_first(action: str, target: str) -> bool:

@@ -167,6 +167,14 @@ def gate(get: Reader, search: Sequence[Path]) -> Gate:
     return found
 
 
+def of_drain(get: Reader) -> dict[str, Any]:
+    """Return a host's options for the module node_drain. Raises RefusedError."""
+    errors: list[str] = []
+    found = _of_host(_Variables(get, errors))
+    _refuse(errors)
+    return {"attempts": found.attempts, "pod_selector": found.pod_selector}
+
+
 def _refuse(errors: Sequence[str]) -> None:
     if errors:
         listed = "\n".join(f"- {each}" for each in dict.fromkeys(errors))

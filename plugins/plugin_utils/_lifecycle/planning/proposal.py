@@ -18,20 +18,28 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_o
 from ..._ansible.refused import RefusedError
 from ..._ansible.settled import Settled
 from ..._checks.deployed.model import CLUSTER
+from ..._files.state import rollback
 from ..._inventory import roles
 from ..._kubespray import upgrade_tags
 from .. import guard, health, model
 from ..draining import waves
+from ..effects.model import CHECKPOINT
 from ..messages import Refusal
 from ..recovery import identity
 from ..recovery import planning as recovery
 from ..risks import cert_manager, disruption, manual_edits, runtimes
 from ..step import Step
 from ..steps import repair
+from ..steps.rollback import Rollback
 from ..upgrades import obstacles, removed_apis, upgrade
 from ..upgrades.node_roll import NodeRoll
 from ..view import View
 from . import plan
+
+_POLICY_ALONE: Refusal = (
+    "A change of the kubelet's CPU or memory manager cannot be part of another step: it drains each node.",
+    "Revert that setting, and apply the other changes first. Then set it again.",
+)
 
 
 class Proposal(NamedTuple):
@@ -50,6 +58,8 @@ def propose(view: View) -> Proposal:
     """Return a new plan for the cluster, with the details for its review. Raises RefusedError."""
     made = recovery.first(_with_settings(_changes(view), view), view)
     diagnosis, findings = view.situation.diagnosis, view.findings
+    if step := _rollback(made, view):
+        return Proposal(made._replace(steps=(step,), refused=()), view, findings, None, (), ())
     if diagnosis.blocks:
         # Report only the diagnosis: the fixes of the other findings assume installed hosts.
         findings = health.Health([(CLUSTER, problem) for problem in view.situation.problems])
@@ -65,6 +75,17 @@ def propose(view: View) -> Proposal:
             (each["message"], fix_of(each)) for each in view.invalid if each["severity"] == "block"
         )
     return Proposal(made, view, findings, optional, overwritten, foreseen)
+
+
+def _rollback(made: model.Plan, view: View) -> Step | None:
+    """Return the rollback of an unfinished change, unless the change can resume or a recovery must come first."""
+    change = view.unfinished.change
+    if change is None or view.situation.diagnosis.lost:
+        return None
+    is_wanted = change.state == rollback.CHANGING and change.digest == made.digest
+    if is_wanted and made.steps and made.steps[0].is_protected:
+        return None
+    return Rollback.of(change, made.digest)
 
 
 def _changes(view: View) -> model.Plan:
@@ -118,6 +139,13 @@ def _with_settings(made: model.Plan, view: View) -> model.Plan:
     # Follow-up actions need all hosts, so an upgrade that skips dead hosts postpones them.
     if not (view.release and view.given.dead):
         steps = view.effects.attach(steps, names)
+    if any(
+        each["action"] == CHECKPOINT
+        for step in steps
+        if not step.is_protected
+        for each in step.follow_ups
+    ):
+        return made._replace(steps=(), refused=(*made.refused, _POLICY_ALONE))
     configures = any(step.configures_cluster for step in steps)
     kept = cert_manager.namespace(view, view.control_plane[0]) if configures else ""
     return made._replace(steps=tuple(cert_manager.protected(step, kept) for step in steps))

@@ -20,13 +20,14 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 from ..._ansible import terminal
 from ..._ansible.refused import RefusedError
 from ..._checks.deployed.model import APPLY, PLAN
-from ..._files.state import git, operation
+from ..._files.state import git, operation, rollback
 from ..._files.state.store import StateError
 from ..._progress import journal
 from ..._text.words import some
 from .. import guard, model, reset, result, run, text
 from ..health import Health
 from ..maintenance import progress
+from ..steps.rollback import Rollback
 from ..view import View
 from .proposal import Proposal
 
@@ -48,6 +49,9 @@ class Review:
         go = self.arguments["apply"] and bool(made.steps)
         # A saved plan without steps does not count as approval.
         saved = stored if go and stored and stored.steps else None
+        # The approval of a change covers its rollback, and a rollback that has begun is always finished.
+        if go and _is_agreed_rollback(made, proposal.view):
+            saved = made
         left = made if saved is None else made.remainder_of(saved)
         if left is None:
             stale = f"The plan in {path} is out of date: the cluster, the inventory or the settings have changed since."
@@ -70,6 +74,13 @@ class Review:
             journal.note_cause("".join(text.refusals(made.refused[:1])))
             raise RefusedError(
                 "", "Nothing was changed. See REFUSED above for the reasons.", **summary
+            )
+        if self.arguments["apply"] and not go and proposal.view.is_applying and findings.blocking:
+            raise RefusedError(
+                "",
+                "The last apply is unfinished: no step is left, but the cluster is unhealthy. Fix the problems above, "
+                "then run k8n.cluster.apply again.",
+                **summary,
             )
         if go and proposal.view.record:
             self.say(reset.identity(folder, [host.name for host in proposal.view.record.hosts]))
@@ -133,6 +144,13 @@ class Review:
             made, times, settings.changed.compared, proposal.findings, review, settings.open
         )
         self.say("\n".join(["", *lines, *text.offer(made, proposal.optional_step), ""]))
+
+
+def _is_agreed_rollback(made: model.Plan, view: View) -> bool:
+    step, change = made.steps[0], view.unfinished.change
+    if not (isinstance(step, Rollback) and change):
+        return False
+    return change.state == rollback.ROLLING_BACK or not step.is_requested
 
 
 def _settle(folder: Path, findings: Health, is_recorded: bool) -> None:

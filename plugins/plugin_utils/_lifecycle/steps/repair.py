@@ -34,6 +34,7 @@ class Repair(Step):
     what = "repair"
     heading = "Repair drift on {}"
     resumes_by_host = True
+    is_protected = True
     # Drift may be why a node is not Ready.
     needs_ready_hosts = False
 

@@ -19,14 +19,13 @@ from ..._text.words import some
 from .. import playbooks, step_runs
 from ..context import PlanContext, RunContext
 from ..differences.changes import UPGRADE_SETUP, Changes, also_applied
-from ..messages import SETTINGS_KEPT, WHOLE_RUN
+from ..messages import KUBELET_RESTARTS, SETTINGS_KEPT, WHOLE_RUN
 from ..options import FULL_RUN
 from ..playbooks import (
     AFTER_DEPLOY,
     KUBESPRAY,
-    PREFLIGHT_WITH_FACTS,
-    RECONFIGURE,
     Command,
+    InWaves,
     extra_vars,
     limit,
 )
@@ -34,14 +33,13 @@ from ..step import OPTIONAL, Step
 from ._upgrading import VARIABLES
 
 _CONTROL_PLANE = "control-plane"
-_KUBELET = "The kubelet restarts if its configuration changes; pods keep running."
 _BALANCER = "The API load balancers on the nodes restart if their configuration changes."
 _EFFECTS = {
     "container-engine": (
         "The container engine restarts if its configuration changes; containers keep running, except with Docker."
     ),
-    "node": _KUBELET,
-    "kubelet": _KUBELET,
+    "node": KUBELET_RESTARTS,
+    "kubelet": KUBELET_RESTARTS,
     "haproxy": _BALANCER,
     "nginx": _BALANCER,
     "kube-vip": "kube-vip restarts if its configuration changes.",
@@ -55,8 +53,6 @@ _ROLLING = (
     "without draining nodes. The other API servers stay available. kube-proxy restarts afterwards."
 )
 # Prefixes of variables that cannot be changed host by host: API servers that disagree on them cannot read each other's
-# Secrets, or cannot share one endpoint.
-_NOT_ROLLING = ("kube_encrypt", "kube_apiserver_port")
 _ONLY_CONTROL_PLANE = ("--tags", f"client,{_CONTROL_PLANE},{DOWNLOAD},{FACTS}")
 _WITHOUT_DRAINS = ("--skip-tags", "post-upgrade,pre-upgrade,system-upgrade")
 # Linux limits one argument to 128 KiB.
@@ -73,6 +69,7 @@ class Settings(Step):
 
     what = "settings"
     heading = "Apply the settings {}"
+    is_protected = True
 
     limited: bool = field(default=False, metadata=OPTIONAL)
     rolling: bool = field(default=False, metadata=OPTIONAL)
@@ -127,22 +124,23 @@ class Settings(Step):
             yield from step_runs.deploy(self)
             return
         tags = ["--tags", self.tags] if self.tags else []
-        given = extra_vars(**self.variables)
+        given, skipped = extra_vars(**self.variables), step_runs.skipped(self)
         if self.rolling:
             # Roll the control plane first: the handlers of cluster.yml would restart all API servers at once.
             part = _ONLY_CONTROL_PLANE if tags else _WITHOUT_DRAINS
             yield from (step_runs.snapshot(self), *step_runs.before_kubespray(self))
-            yield [
-                RECONFIGURE,
+            roll = [
+                KUBESPRAY,
                 *part,
                 *extra_vars(k8n_playbook="upgrade_cluster", **VARIABLES),
-                *step_runs.skipped(self),
+                *skipped,
             ]
-            yield [KUBESPRAY, *tags, *given, *step_runs.skipped(self)]
+            yield InWaves(roll, roll, () if tags else self.hosts, True, is_complete=False)
+            yield self._split([KUBESPRAY, *tags, *given, *skipped], tags)
             given = extra_vars(**{UPGRADE_SETUP: True})
         elif self.limited:
-            yield from (*step_runs.before_kubespray(self), [PREFLIGHT_WITH_FACTS])
-            yield [KUBESPRAY, *tags, *limit(*self.hosts), *step_runs.skipped(self)]
+            yield from step_runs.before_kubespray(self)
+            yield self._split([KUBESPRAY, *tags, *limit(*self.hosts), *skipped], tags)
             given = []
         else:
             if self.variables.get(UPGRADE_SETUP):
@@ -150,13 +148,16 @@ class Settings(Step):
                 # That role gathers slow facts, which only the container engine's tasks need.
                 if "container-engine" not in self.tags:
                     tags += ["--skip-tags", "validate-container-engine"]
-            yield from (
-                *step_runs.before_kubespray(self),
-                [RECONFIGURE, *tags, *given, *step_runs.skipped(self)],
-            )
+            yield from step_runs.before_kubespray(self)
+            yield self._split([KUBESPRAY, *tags, *given, *skipped], tags)
         yield from step_runs.after_kubespray(self)
         # A run with tags is planned only if there is no drift, so the hosts' state can be attributed to Kubespray.
         yield from step_runs.check(self, context, playbooks.VERIFY, *AFTER_DEPLOY, *given)
+
+    def _split(self, command: Command, tags: Command) -> Command:
+        """Return the run in waves if its tags change hosts. Objects of the cluster change only once."""
+        changes_hosts = not _EFFECTS.keys().isdisjoint(self.tags.split(","))
+        return step_runs.in_waves(self, command, *tags) if changes_hosts else command
 
     def advice(self) -> str:
         return SETTINGS_KEPT
@@ -171,7 +172,7 @@ def _step(reached: Mapping[str, Reach], changes: Changes, cluster: Cluster) -> S
     of_tags = _effects(tags)
     if any(reach.upgrades for reach in reached.values()):
         if len(cluster.control_plane) == 1 or any(
-            name.startswith(_NOT_ROLLING) for name in reached
+            name.startswith(step_runs.ALL_AT_ONCE) for name in reached
         ):
             is_narrow = not (
                 changes.full_run or changes.drifted or cluster.etcd_state.in_pods

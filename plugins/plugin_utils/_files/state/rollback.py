@@ -1,0 +1,96 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The record of a change that apply has begun and not finished. Functions raise StateError."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+from typing import Any
+
+from .store import DIRECTORY, StateFile, deleting
+
+# KEPT: the change has failed, and the user has turned off the rollback.
+CHANGING, KEPT, ROLLING_BACK = STATES = "changing", "kept", "rolling back"
+
+
+@dataclass
+class Change:
+    """A change for which the hosts have saved copies. `name` is the name of their directory."""
+
+    name: str = ""
+    state: str = CHANGING
+    # The digest of the inventory and the settings that it was planned for.
+    digest: str = ""
+    # The plan's lines about the changed variables, and their names.
+    settings: list[str] = field(default_factory=list)
+    names: list[str] = field(default_factory=list)
+    # The hosts on which something may have changed, in that order, and those among them that were drained.
+    touched: list[str] = field(default_factory=list)
+    drained: list[str] = field(default_factory=list)
+    # The control plane hosts that have saved the API objects.
+    with_objects: list[str] = field(default_factory=list)
+    # The blocking findings from before the change, as "PLACE ID".
+    known: list[str] = field(default_factory=list)
+    # Lines that explain the failure.
+    cause: list[str] = field(default_factory=list)
+
+
+@dataclass
+class Record:
+    """`attempted` has the variables that a step without a rollback may have applied in part."""
+
+    attempted: list[str] = field(default_factory=list)
+    change: Change | None = None
+
+
+def _parse(data: dict[str, Any]) -> Record:
+    change = Change(**data["change"]) if data["change"] else None
+    lists = [data["attempted"]]
+    if change:
+        lists += (getattr(change, name) for name, each in vars(Change()).items() if each == [])
+        if not re.fullmatch(r"\w+", change.name) or change.state not in STATES:
+            raise ValueError("its structure is invalid")
+    if not all(
+        isinstance(each, list) and all(isinstance(one, str) for one in each) for each in lists
+    ):
+        raise ValueError("its structure is invalid")
+    return Record(data["attempted"], change)
+
+
+STATE = StateFile(
+    DIRECTORY / "rollback.json",
+    1,
+    _parse,
+    deleting("Delete the file. The unfinished change can then no longer be rolled back."),
+    max_bytes=2**26,
+)
+
+
+def read(directory: Path) -> Record:
+    return STATE.read(directory) or Record()
+
+
+@contextmanager
+def editing(directory: Path) -> Iterator[Record]:
+    """Yield the record, then store it. An empty record leaves no file."""
+    record = read(directory)
+    yield record
+    if record != Record():
+        STATE.write(directory, STATE.dumps(asdict(record)))
+    elif (directory / STATE.path).exists():
+        (directory / STATE.path).unlink()
+
+
+def clear(directory: Path) -> None:
+    """Forget the change, because the state files now describe the cluster."""
+    with editing(directory) as record:
+        record.attempted, record.change = [], None

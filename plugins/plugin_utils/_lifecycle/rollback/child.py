@@ -1,0 +1,60 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The child runs of a protected change: the request that they receive, and the reports that they leave."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import tempfile
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ansible import constants as C
+
+from ..._files import private_file
+
+# The extra variable with the request. Its keys name the hosts of each play that runs.
+REQUEST = "_k8n_change"
+BEGIN, GUARDED, ROLLBACK = (
+    f"k8n.cluster.__internal.{name}" for name in ("begin_change", "guarded", "rollback")
+)
+
+
+class Result(NamedTuple):
+    """`reports` are keyed by kind, then by host. A report about the whole cluster has the host ""."""
+
+    code: int
+    reports: Mapping[str, Mapping[str, Any]]
+
+    def of(self, kind: str) -> Mapping[str, Any]:
+        return self.reports.get(kind, {})
+
+
+def run(
+    call: Callable[[Sequence[str]], int], command: Sequence[str], request: Mapping[str, Any]
+) -> Result:
+    with tempfile.TemporaryDirectory(dir=C.DEFAULT_LOCAL_TMP, ignore_cleanup_errors=True) as name:
+        given = Path(name, "request")
+        given.write_text(json.dumps({REQUEST: {**request, "reports": name}}), encoding="utf-8")
+        code = call([*command, "-e", f"@{given}"])
+        return Result(code, read(name))
+
+
+def report(directory: str, kind: str, host: str, found: object) -> None:
+    name = hashlib.sha256(f"{kind} {host}".encode()).hexdigest()
+    private_file.write(Path(directory, f"{name}.json"), json.dumps([kind, host, found]))
+
+
+def read(directory: str) -> dict[str, dict[str, Any]]:
+    reports: dict[str, dict[str, Any]] = {}
+    for path in Path(directory).glob("[!.]*.json"):
+        kind, host, found = json.loads(path.read_bytes())
+        reports.setdefault(kind, {})[host] = found
+    return reports

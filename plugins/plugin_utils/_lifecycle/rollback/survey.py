@@ -1,0 +1,94 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What a protected change needs to know from the inventory and from Kubespray's source."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ..._ansible.settled import Settled
+from ..._inventory import roles as host_roles
+from ..._kubespray import collection
+from ..._kubespray.assertions.names import strings
+from ..._kubespray.prediction import writes
+from ..._kubespray.reach import Roles
+from ..._kubespray.settings.history import History
+from .. import options
+from ..run_view import RunView
+
+# Hosts with identical variables count as one. Paths rarely differ between more groups than this.
+_MAX_GROUPS = 8
+_OBJECT_ROLES = ("kubernetes-apps", "network_plugin")
+# A shorter string would also match harmless text.
+_SHORTEST_SECRET = 4
+
+
+def cluster(view: RunView, names: Sequence[str]) -> dict[str, Any]:
+    """Return the hosts by role, the user's option, and whether a setting also changes the cluster's objects."""
+    roles = Roles(_history(view).root)
+    core = [*view.control_plane, *host_roles.etcd_members(view.groups, view.hostvars)]
+    variables = Settled(view.hostvars[view.control_plane[0]])
+    return {
+        "hosts": [*dict.fromkeys((*core, *view.hosts))],
+        "control_plane": [*view.control_plane],
+        "etcd": core[len(view.control_plane) :],
+        "rollback": options.flag(variables, options.ROLLBACK, default=True),
+        "is_coupled": any(
+            role.startswith(_OBJECT_ROLES) for name in names for role in roles.readers(name)
+        ),
+    }
+
+
+def to_save(
+    view: RunView, tags: Sequence[str], follow_ups: Sequence[Mapping[str, Any]]
+) -> dict[str, Sequence[str]]:
+    """Return the request of the step `save`: what Kubespray and the follow-up actions may change."""
+    history = _history(view)
+    kinds = {
+        tuple(view.hostvars[host]["group_names"]): host for host in reversed(view.hosts)
+    }.values()
+    distinct = {id(each): each for each in map(history.values, (*kinds, *view.hosts))}
+    chosen = [*distinct.values()][:_MAX_GROUPS]
+    found = writes.find(Roles(history.root), chosen, {*tags})
+
+    def targets(*actions: str) -> list[str]:
+        return [each["target"] for each in follow_ups if each["action"] in actions]
+
+    files = [each.partition("=")[0] for each in targets("file", "line")]
+    # Disabling a timer deletes its link.
+    links = [f"/etc/systemd/system/*.wants/{each}" for each in targets("unit")]
+    objects = filter(writes.is_restorable, targets("object", "recreate", "rollout"))
+    keys = [each.partition("=")[2] for each in targets("label", "taint")]
+    return {
+        "patterns": [*found.patterns, *files, *links],
+        "sysctls": found.sysctls,
+        "objects": [*found.objects, *objects],
+        "node_keys": [*found.node_keys, *keys],
+    }
+
+
+def secrets(view: RunView, names: Sequence[str], host: str) -> list[str] | None:
+    """Return the strings in the values that a plan hides, longest first; None if it hides no value."""
+    history = _history(view)
+    hidden = [name for name in names if history.is_hidden(name, host)]
+    found = {each for name in hidden for each in _texts(history, name, host)}
+    return sorted(found, key=len, reverse=True) if hidden else None
+
+
+def _texts(history: History, name: str, host: str) -> Iterator[str]:
+    values = history.values(host)
+    # A component may quote only one word of a value.
+    for text in (values.text(name) or "", *strings(values.get(name))):
+        yield from (each for each in (text, *text.split()) if len(each) >= _SHORTEST_SECRET)
+
+
+def _history(view: RunView) -> History:
+    if history := view.history(view.recorded_settings):
+        return history
+    raise collection.KubesprayError(collection.not_installed())
