@@ -36,6 +36,7 @@ _BY_COMMANDS = {
         "{{ kube_manifest_dir }}/kube-*.yaml",
         "{{ kube_manifest_dir }}/etcd.yaml",
         *(f"{{{{ kube_cert_dir }}}}/{each}*.{end}" for each in ("", "etcd/") for end in ("crt", "key")),
+        "{{ kubeadm_patches_dir }}/*.yaml",
         "/var/lib/kubelet/*config.yaml",
         "/var/lib/kubelet/kubeadm-flags.env",
     ),
