@@ -48,7 +48,8 @@ def _say_refusal(refusal: RefusedError) -> None:
         # Print it directly, because a task result shows line breaks as escape sequences.
         say(str(refusal), C.COLOR_ERROR)
         journal.note_cause(printable_lines(str(refusal)))
-    elif f" on {CONTROL_NODE}:\n" in refusal.msg:
+    # The executor or the run's summary has already printed why a step has stopped.
+    elif f" on {CONTROL_NODE}:\n" in refusal.msg and not refusal.msg.startswith("STOPPED in"):
         say(refusal.msg, C.COLOR_ERROR)
 
 

@@ -15,7 +15,9 @@ from _kubernetes import items
 
 from .settings import state
 
-AUDIT_POLICY = {"kube_kubeadm_apiserver_extra_args": {"audit-policy-file": "/etc/audit/policy.yaml"}}
+AUDIT_POLICY = {
+    "kube_kubeadm_apiserver_extra_args": {"audit-policy-file": "/etc/audit/policy.yaml"}
+}
 # The low threshold keeps its default of 80.
 IMAGE_GC = {"kubelet_config_extra_args": {"imageGCHighThresholdPercent": 70}}
 CHECKPOINT = "sudo cat /var/lib/kubelet/cpu_manager_state"
@@ -24,7 +26,9 @@ COPIES = "/var/lib/kubelet/k8n-rollback"
 
 def configuration(cluster):
     """Return the managed files, the pod templates and the ConfigMaps, without the time of a restart."""
-    found = {key: value for key, value in state(cluster).items() if "/kubernetes/tmp/" not in key[1]}
+    found = {
+        key: value for key, value in state(cluster).items() if "/kubernetes/tmp/" not in key[1]
+    }
     for key, template in found.items():
         if key[0] in ("DaemonSet", "Deployment"):
             annotations = template["metadata"].setdefault("annotations", {})
@@ -66,7 +70,9 @@ def rolled_back(cluster, variables, *shown, hosts=1):
 
 def bad_api_server_setting(cluster):
     """The container cannot see the file, so the API server exits. On a single host, the API is down meanwhile."""
-    ran = rolled_back(cluster, AUDIT_POLICY, "/etc/audit/policy.yaml: no such file", "kube-apiserver.yaml")
+    ran = rolled_back(
+        cluster, AUDIT_POLICY, "/etc/audit/policy.yaml: no such file", "kube-apiserver.yaml"
+    )
     (host,) = changed_hosts(ran)
     assert f"kube-apiserver on {host}" in last_screen(ran)
     assert "+ --audit-policy-file: /etc/audit/policy.yaml" in ran.output
@@ -82,11 +88,15 @@ def kept_for_debugging(cluster):
     assert ran.code == 2
     assert "imageGCLowThresholdPercent" in last_screen(ran), ran.output[-5000:]
     (host,) = changed_hosts(ran)
-    assert cluster.said(host, "sudo grep 'HighThresholdPercent: 70' /etc/kubernetes/kubelet-config.yaml")
+    assert cluster.said(
+        host, "sudo grep 'HighThresholdPercent: 70' /etc/kubernetes/kubelet-config.yaml"
+    )
     cluster.off(host)
     cluster.on(host)
     cluster.set_variables(**dict.fromkeys(IMAGE_GC))
-    (line,) = (each.line for each in printed(last_screen(ran)) if each.purpose == "To plan the rollback")
+    (line,) = (
+        each.line for each in printed(last_screen(ran)) if each.purpose == "To plan the rollback"
+    )
     well(cluster.paste(line))
     assert [each["what"] for each in cluster.state_file("plan.json")["steps"]] == ["rollback"]
     well(cluster.run(*APPLY))

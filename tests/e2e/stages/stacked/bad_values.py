@@ -41,9 +41,13 @@ def bad_scheduler_setting(cluster):
 
 
 def bad_flannel_setting(cluster):
-    rolled_back(cluster, {"flannel_interface_regexp": "eth*|*ens"}, "kube-flannel", "regex", hosts=ALL)
+    rolled_back(
+        cluster, {"flannel_interface_regexp": "eth*|*ens"}, "kube-flannel", "regex", hosts=ALL
+    )
 
 
 def bad_coredns_setting(cluster):
     """CoreDNS stays ready, but resolves only one namespace."""
-    rolled_back(cluster, {"coredns_kubernetes_extra_opts": ["namespaces production"]}, "dns", hosts=ALL)
+    rolled_back(
+        cluster, {"coredns_kubernetes_extra_opts": ["namespaces production"]}, "dns", hosts=ALL
+    )

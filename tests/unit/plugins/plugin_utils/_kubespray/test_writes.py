@@ -37,7 +37,11 @@ def test_a_full_run_covers_the_files_of_every_component_and_none_of_the_user():
         "/etc/kubernetes/ssl/apiserver.crt", "/etc/containerd/config.toml", "/usr/local/bin/containerd",
         "/etc/containerd/certs.d/images.example/hosts.toml", "/etc/resolv.conf", "/etc/sysctl.d/99-sysctl.conf",
     }  # fmt: skip
-    users = ("/usr/local/bin/backup", "/etc/systemd/system/app.service", "/etc/kubernetes/manifests/app.yaml")
+    users = (
+        "/usr/local/bin/backup",
+        "/etc/systemd/system/app.service",
+        "/etc/kubernetes/manifests/app.yaml",
+    )
     assert covered(written, *own, *users, "/var/lib/etcd/member") == own
     assert "/proc/sys/vm/swappiness" in written.sysctls
     assert "a:NoSchedule" in written.node_keys

@@ -1,0 +1,103 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The copies of a host's files, on a real file system."""
+
+from __future__ import annotations
+
+import os
+import stat
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._rollback import difference
+from ansible_collections.k8n.cluster.plugins.module_utils._rollback.store import KEPT, Store
+
+
+@pytest.fixture
+def etc(tmp_path):
+    directory = tmp_path / "etc"
+    directory.mkdir()
+    (directory / "a.conf").write_text("limit: 1\n")
+    (directory / "a.conf").chmod(0o640)
+    (directory / "b.conf").write_text("b\n")
+    (directory / "link.conf").symlink_to("a.conf")
+    return directory
+
+
+def saved(etc, name="1"):
+    store = Store(name, etc.parent / "copies")
+    store.save([f"{etc}/*.conf"], [])
+    return store
+
+
+def test_restore_undoes_edits_deletions_and_new_files_but_keeps_the_users_file(etc):
+    store = saved(etc)
+    (etc / "a.conf").write_text("limit: 2\n")
+    (etc / "a.conf").chmod(0o666)
+    (etc / "b.conf").unlink()
+    (etc / "link.conf").unlink()
+    (etc / "new.conf").write_text("new\n")
+    (etc / "user.txt").write_text("mine\n")
+    store.restore(store.changed())
+    assert {path.name: path.read_text() for path in etc.iterdir()} == {
+        "a.conf": "limit: 1\n", "b.conf": "b\n", "link.conf": "limit: 1\n", "user.txt": "mine\n",
+    }  # fmt: skip
+    assert stat.S_IMODE((etc / "a.conf").stat().st_mode) == 0o640
+    assert (etc / "link.conf").is_symlink()
+    assert store.changed() == []
+    assert (store.directory / f"replaced{etc}/new.conf").read_text() == "new\n"
+
+
+def test_resumed_change_keeps_the_copies_of_its_first_attempt(etc):
+    saved(etc)
+    (etc / "a.conf").write_text("limit: 2\n")
+    (etc / "new.conf").write_text("new\n")
+    (etc / "other.env").write_text("x\n")
+    store = Store("1", etc.parent / "copies")
+    store.save([f"{etc}/*"], [])
+    assert store.changed() == [f"{etc}/a.conf", f"{etc}/new.conf"]
+
+
+def test_only_the_newest_copies_are_kept_and_only_their_owner_can_read_them(etc):
+    for number in range(KEPT + 2):
+        (etc / "b.conf").write_text(f"version {number}\n")
+        saved(etc, str(number))
+    copies = etc.parent / "copies"
+    assert sorted(path.name for path in copies.iterdir()) == ["2", "3", "4", "content"]
+    assert sorted(path.read_text() for path in (copies / "content").iterdir()) == [
+        "limit: 1\n", "version 2\n", "version 3\n", "version 4\n",
+    ]  # fmt: skip
+    assert stat.S_IMODE(copies.stat().st_mode) == 0o700
+
+
+def test_damaged_copy_never_replaces_a_file(etc):
+    store = saved(etc)
+    store.original(f"{etc}/a.conf").write_text("garbage")
+    (etc / "a.conf").write_text("limit: 2\n")
+    with pytest.raises(OSError, match=r"a\.conf is damaged"):
+        store.restore(store.changed())
+    assert (etc / "a.conf").read_text() == "limit: 2\n"
+
+
+def test_replaced_binary_is_restored(etc):
+    binary = etc / "big.conf"
+    binary.write_bytes(b"1" * 2**21)
+    binary.chmod(0o755)
+    store = saved(etc)
+    (etc / "next").write_bytes(b"2")
+    os.replace(etc / "next", binary)
+    store.restore(store.changed())
+    assert (binary.read_bytes(), os.access(binary, os.X_OK)) == (b"1" * 2**21, True)
+
+
+def test_difference_shows_changed_values_but_no_secret_or_key(etc):
+    store = saved(etc)
+    (etc / "a.conf").write_text("limit: 2\ncertificateKey: s3cret\nproxy: http://me:s3cret@proxy\n")
+    (etc / "b.conf").write_text("client-key-data: s3cret\nserver: new\n")
+    files = {os.path.basename(each["path"]): each["entries"] for each in difference.files(store)}
+    assert "s3cret" not in str(files)
+    assert files["b.conf"] == []
+    assert [tuple(each.values()) for each in files["a.conf"]] == [
+        ("-", "limit", "1"), ("+", "certificateKey", None), ("+", "limit", "2"), ("+", "proxy", None),
+    ]  # fmt: skip
