@@ -26,7 +26,7 @@ from .store import Store
 
 # Below /run, so that Kubespray's files stay as they are and a reboot removes it.
 _DROP_IN = Path("/run/systemd/system/kubelet.service.d/k8n-checkpoints.conf")
-_CHECKPOINTS = "checkpoints.json"
+_CHECKPOINTS, _RESTORED = "checkpoints.json", "restored.json"
 # Kubespray's handlers restart these services. The key is a part of the paths that they read.
 _OTHER_UNITS = {
     "/resolved.conf": "systemd-resolved",
@@ -44,8 +44,11 @@ def restore(host: Host, store: Store) -> dict[str, list[str]]:
     _stop_kubeadm(saved["since"])
     changed = store.changed()
     # Record them first: after an interruption the files look unchanged, but their components still need a restart.
-    files = sorted({*changed, *(store.read("restored.json") or ())})
-    store.write("restored.json", files)
+    earlier = store.read(_RESTORED) or {"files": []}
+    if not changed and "restarted" in earlier:
+        return earlier
+    files = sorted({*changed, *earlier["files"]})
+    store.write(_RESTORED, {"files": files})
     for path in changed:
         if path.endswith(".timer") and path not in saved["files"]:
             do(["systemctl", "disable", "--now", os.path.basename(path)], AskError)
@@ -56,8 +59,9 @@ def restore(host: Host, store: Store) -> dict[str, list[str]]:
     do(["systemctl", "daemon-reload"], AskError)
     restarted = _restart(host, files, saved["active"], saved["failing"], bool(checkpoints))
     reset_checkpoints(store, ())
-    store.write("restored.json", [])
-    return {"files": [*files, *sysctls], "restarted": restarted}
+    result = {"files": [*files, *sysctls], "restarted": restarted}
+    store.write(_RESTORED, result)
+    return result
 
 
 def reset_checkpoints(store: Store, paths: Sequence[str]) -> None:

@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import copy
 import json
 from collections import defaultdict
 from typing import Any, Collection, Iterable, Iterator, Mapping
@@ -64,7 +65,7 @@ def restore(host: Host, store: Store, drained: Iterable[str]) -> dict[str, list[
     wait_until_ok(lambda: api_error(host), _API_SECONDS, AskError)
     saved = store.read(_SAVED)
     before, now = saved["objects"], _get(host, saved["objects"])
-    changed = [each for each in before if _content(before[each]) != _content(now[each])]
+    changed = [each for each in before if _compared(before[each]) != _compared(now[each])]
     kept = [each for each in changed if not before[each] and now[each]["kind"] not in _DELETABLE]
     changed = [each for each in changed if each not in kept]
     restored = sorted({*changed, *(store.read("restored-objects.json") or ())})
@@ -77,7 +78,6 @@ def restore(host: Host, store: Store, drained: Iterable[str]) -> dict[str, list[
     if restored:
         _replace_failing_pods(host)
         activation.restart_daemon_sets(host, False)
-    store.write("restored-objects.json", [])
     return {"objects": [*restored, *nodes], "kept": kept}
 
 
@@ -115,6 +115,15 @@ def _content(found: Any) -> Any:
     kept = {key: metadata[key] for key in ("name", "namespace", "labels") if key in metadata}
     rest = {key: value for key, value in found.items() if key != "status"}
     return {**rest, "metadata": {**kept, "annotations": annotations}}
+
+
+def _compared(found: Any) -> Any:
+    """Return an object's content without the time of a `kubectl rollout restart`, which changes no setting."""
+    content = copy.deepcopy(_content(found))
+    if content and content["kind"] in ("DaemonSet", "Deployment"):
+        annotations = content["spec"]["template"]["metadata"].setdefault("annotations", {})
+        annotations.pop("kubectl.kubernetes.io/restartedAt", None)
+    return content
 
 
 def _put_back(host: Host, store: Store, target: str, before: Any, now: Any) -> None:

@@ -121,6 +121,8 @@ class Trial:
         }
         result = child.run(self._execution.call, [child.BEGIN], request)
         if result.code:
+            # The interrupted attempt may be why the hosts fail their checks, so it is rolled back.
+            self._change = resumed or self._change
             return result.code
         self._cluster, self._change = result.of("survey").get("", {}), change
         if not resumed:

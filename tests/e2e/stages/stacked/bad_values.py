@@ -6,9 +6,11 @@
 
 from __future__ import annotations
 
+from _cluster import APPLY
+from _drill import steps
 from _stacked import CONTROL_PLANE
 
-from ..rollback import killed_rollback, rolled_back
+from ..rollback import assert_unchanged, configuration, killed_rollback, rolled_back
 
 ALL = len(CONTROL_PLANE)
 PROFILE = {
@@ -26,8 +28,14 @@ def bad_controller_manager_setting(cluster):
 
 
 def bad_containerd_setting(cluster):
-    """containerd keeps running, but without its CRI plugin."""
-    rolled_back(cluster, {"containerd_default_runtime": "crun"}, "no corresponding runtime")
+    """The chosen value never reaches a host, because preflight refuses it. A TOML error passes preflight."""
+    before = configuration(cluster)
+    cluster.set_variables(containerd_default_runtime="crun")
+    assert steps(cluster)
+    assert cluster.run(*APPLY).code == 2
+    cluster.set_variables(containerd_default_runtime=None)
+    assert_unchanged(cluster, before)
+    rolled_back(cluster, {"containerd_extra_args": "[debug"}, "containerd on", "TOML")
 
 
 def bad_etcd_setting(cluster):

@@ -6,9 +6,13 @@
 
 from __future__ import annotations
 
+import json
+from pathlib import Path
+
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import cert_manager
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.rollback import child
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps import (
     add,
     join,
@@ -24,8 +28,15 @@ def runs(step, directory):
     (directory / ".k8n").mkdir(exist_ok=True)
     saved = model.Plan((cert_manager.protected(step, "pki"),), (), "", "").text()
     calls = []
-    run.execute(model.read(saved).steps, [], directory, calls.append, print)
-    return [call for call in calls if call[0].endswith(("deploy", "kubespray", "reconfigure"))]
+
+    def call(words):
+        if words[0] == child.GUARDED:
+            request = json.loads(Path(words[-1][1:]).read_text())[child.REQUEST]
+            words = [request["playbook"], *words[1:-2]]
+        calls.append(words)
+
+    run.execute(model.read(saved).steps, [], directory, call, print)
+    return [each for each in calls if each[0].endswith(("deploy", "kubespray"))]
 
 
 @pytest.mark.parametrize(
@@ -41,7 +52,7 @@ def runs(step, directory):
 )
 def test_cert_manager_role_runs_once_and_skips_the_task_that_deletes_its_namespace(step, tmp_path):
     *others, last = runs(step, tmp_path)
-    assert {tuple(each[-2:]) for each in others} == {("--skip-tags", "cert-manager")}
+    assert {"--skip-tags cert-manager" in " ".join(each) for each in others} == {True}
     assert last == UPDATE
 
 

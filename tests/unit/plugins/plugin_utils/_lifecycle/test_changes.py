@@ -121,7 +121,7 @@ def test_changed_settings_run_only_their_kubespray_tags_on_all_hosts(
         "   Add-on pods are replaced if their manifests change.",
     ]
     assert commands(step, ["a.yml"], tmp_path) == [
-        ["k8n.cluster.reconfigure", "--tags", step.tags],
+        ["k8n.cluster.kubespray", "--tags", step.tags],
         ["k8n.cluster.verify", "-e", '{"k8n_verify_after_deploy": true}'],
     ]
     assert model.read(made.text()) == made
@@ -133,7 +133,7 @@ def test_changed_network_plugin_setting_needs_a_full_kubespray_run(
     (step,) = steps(set_to(root, mtu=1, max_pods=2), set_to(root))
     assert (step.tags, step.variables, step.effects) == ("", {}, (messages.WHOLE_RUN,))
     ran = commands(step, ["a.yml"], tmp_path)
-    assert ran == [["k8n.cluster.snapshot"], ["k8n.cluster.deploy"]]
+    assert ran == [["k8n.cluster.snapshot"], ["k8n.cluster.prepare"], ["k8n.cluster.deploy"]]
 
 
 def test_control_plane_setting_enables_upgrade_cluster_setup(root: Path) -> None:
@@ -218,8 +218,7 @@ def test_kubespray_run_is_limited_to_the_hosts_whose_setting_changed(root, tmp_p
     changed = found(set_to(root, max_pods=2), set_to(root))
     made = planned(cluster(), changed=changed._replace(hosts={"max_pods": [HEAD]}))
     assert f"   Kubespray's cluster.yml --limit {HEAD} --tags node" in text.lines(made, {})
-    assert commands(model.read(made.text()).steps[0], [], tmp_path)[:2] == [
-        ["k8n.cluster.preflight_with_facts"],
+    assert commands(model.read(made.text()).steps[0], [], tmp_path)[:1] == [
         ["k8n.cluster.kubespray", "--tags", "node", "--limit", HEAD],
     ]
     assert (
@@ -260,7 +259,7 @@ def test_control_plane_setting_change_restarts_the_api_servers_one_at_a_time(
         with_two_api_servers(root, feature_gates=1, **more), [], tmp_path
     )
     assert snapshot == ["k8n.cluster.snapshot"]
-    assert roll[:3] == ["k8n.cluster.reconfigure", *first]
+    assert roll[:3] == ["k8n.cluster.kubespray", *first]
     assert '"k8n_playbook": "upgrade_cluster"' in roll[-1]
     assert rest == ["k8n.cluster.kubespray", *second, "-e", '{"upgrade_cluster_setup": false}']
     # Otherwise the setting is not recorded.

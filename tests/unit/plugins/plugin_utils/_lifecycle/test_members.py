@@ -130,16 +130,19 @@ def test_replacing_an_etcd_member_removes_the_old_one_before_adding_the_new_one(
     tmp_path: Path,
 ) -> None:
     made = plan(with_members(ONE, HEAD, NEW), ONE, HEAD, NEW)
+    final = "   No rollback: a change of the etcd members cannot be undone. The step stops at the first failure."
     assert list(text.lines(made, {})) == [
         "PLAN: 2 steps. Nothing was changed.",
         f"\n1. Take {TWO} out of etcd",
         "   k8n.cluster.etcd_leave",
         "   An etcd snapshot is taken first. etcd then has 2 members: quorum is 2, and none may fail.",
         "   The etcd data on that host is deleted. The host keeps its other roles.",
+        final,
         f"\n2. Add {NEW} to etcd",
         """   Kubespray's cluster.yml -e '{"etcd_retries": 10}'""",
         f"   {WHOLE_RUN}",
         "   etcd then has 3 members: quorum is 2, and 1 may fail.",
+        final,
         "\netcd: 3 of 3 members respond, quorum is 2: 1 more may fail.",
     ]
     ran: list[Sequence[str]] = []

@@ -38,6 +38,7 @@ def test_drift_repair_takes_a_snapshot_redeploys_and_can_resume_after_an_interru
     saved = planned(cluster(), changed=requested({host: [KUBELET] for host in HOSTS}))
     assert commands(saved.steps[0], [], Path()) == [
         ["k8n.cluster.snapshot"],
+        ["k8n.cluster.prepare"],
         ["k8n.cluster.deploy"],
     ]
     rest = planned(cluster(), changed=requested({HEAD: [KUBELET]}))

@@ -30,18 +30,17 @@ def reworded(title):
     return title.replace("Tell all hosts that etcd is", "Set the etcd endpoints on all hosts to")
 
 
-def merged(runs):
-    """Merge preflight with the command that follows it in a released plan, as the current code does."""
-    if ["k8n.cluster.preflight"] not in runs:
+def as_run_today(kind, runs):
+    """Return the commands of a released plan with today's checks, which run in other playbooks."""
+    if kind.startswith("Apply"):
+        # The executor runs preflight when it saves the hosts, and they are prepared before the first wave.
+        kept = [each for each in runs if each != ["k8n.cluster.preflight"]]
+        is_deploy = kept[-1][0] == "k8n.cluster.deploy"
+        return [*kept[:-1], *([["k8n.cluster.prepare"]] if is_deploy else []), kept[-1]]
+    if not kind.startswith("Add") or ["k8n.cluster.preflight"] not in runs:
         return runs
     at = runs.index(["k8n.cluster.preflight"])
-    options = runs[at + 1][1:]
-    both = (
-        ["k8n.cluster.reconfigure", *options]
-        if "--tags" in options
-        else ["k8n.cluster.preflight_with_facts"]
-    )
-    return [*runs[:at], both, *runs[at + 2 :]]
+    return [*runs[:at], ["k8n.cluster.preflight_with_facts"], *runs[at + 2 :]]
 
 
 @dataclass(frozen=True)
@@ -98,10 +97,7 @@ def test_plan_saved_by_an_earlier_release_loads_and_runs_equivalent_commands(cas
     assert json.loads(saved.text()) == json.loads(case["file"])
     assert [
         [step.title, step.kind, commands(step, ["hosts.ini"], Path("prod"))] for step in saved.steps
-    ] == [
-        [reworded(title), kind, merged(runs) if kind.startswith(("Add", "Apply")) else runs]
-        for title, kind, runs in case["steps"]
-    ]
+    ] == [[reworded(title), kind, as_run_today(kind, runs)] for title, kind, runs in case["steps"]]
 
 
 @pytest.mark.parametrize(

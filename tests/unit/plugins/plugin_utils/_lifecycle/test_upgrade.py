@@ -58,6 +58,9 @@ RELEASE = obstacles.Release("2.32.0", "1.36.0", "3.7.1", ["3.5.26", "3.6.10"], [
 CONTROLLER = "ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v2.31.0"
 BY_HAND = "ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster"
 # Delete no old snapshot: the one from before the first attempt holds the pre-upgrade data.
+NO_ROLLBACK = (
+    "   No rollback: a version upgrade cannot be undone. The step stops at the first failure."
+)
 SNAPSHOT = ["k8n.cluster.snapshot", "-e", '{"k8n_snapshots_kept": 0}']
 QUIET = {**DRAIN, "single": []}
 LOSING = {**QUIET, "lost": ["default/bare"], "data": ["default/cache-0"], "bound": ["default/db-0"]}
@@ -137,6 +140,7 @@ def test_upgrade_plan_lists_api_downtime_drained_nodes_and_pods_that_lose_data(
         "   etcd 3.6.10 to 3.7.1. That cannot be undone: a snapshot, taken first, restores only the data.",
         "   Members that serve the v2 API restart without it. All are then upgraded one at a time with --limit: "
         "etcd keeps quorum, and the API stays available.",
+        NO_ROLLBACK,
         "\n2. Upgrade the cluster",
         """   Kubespray's upgrade_cluster.yml -e '{"force_etcd_cert_refresh": false}'""",
         "   Kubespray 2.31.0 to 2.32.0, Kubernetes 1.35.4 to 1.36.0. An etcd snapshot is taken first.",
@@ -147,6 +151,7 @@ def test_upgrade_plan_lists_api_downtime_drained_nodes_and_pods_that_lose_data(
         f"   {LAST}: permanently deleted (no controller recreates them): default/bare; their emptyDir data is lost: "
         "default/cache-0; unavailable until the node returns (local volumes): default/db-0.",
         "   weave_x is set, and nothing reads it.",
+        NO_ROLLBACK,
         "   The last step of this kind took 13:00.",
         f"\netcd: {made.etcd} No step changes its members.",
     ]
