@@ -11,13 +11,32 @@ from _life import Stage, living
 from _release import missing
 from _stacked import StackedCluster
 from _upgrade import OLD
-from stages.stacked import etcd, lost_hosts, maintenance, members, rebuild, settings, upgrade
+from stages import rollback
+from stages.stacked import (
+    bad_values,
+    etcd,
+    lost_hosts,
+    maintenance,
+    members,
+    rebuild,
+    settings,
+    upgrade,
+)
 
 STAGES = [
     Stage(upgrade.deploy_previous_release, checkpoint=True),
     Stage(upgrade.upgrade, checkpoint=True),
     Stage(maintenance.maintain),
     Stage(settings.rolling_api_setting),
+    Stage(rollback.bad_api_server_setting),
+    Stage(rollback.kept_for_debugging),
+    Stage(rollback.cpu_manager_policy, branch=True),
+    Stage(bad_values.bad_controller_manager_setting),
+    Stage(bad_values.bad_containerd_setting),
+    Stage(bad_values.bad_coredns_setting),
+    Stage(bad_values.bad_flannel_setting),
+    Stage(bad_values.bad_scheduler_setting),
+    Stage(bad_values.bad_etcd_setting),
     Stage(settings.imported_apply),
     Stage(settings.apply_in_a_terminal),
     Stage(settings.batches),

@@ -15,6 +15,7 @@ import sys
 import tempfile
 import time
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 
 from runs import PLAYBOOK, Bench, set_up
@@ -26,10 +27,13 @@ import _measured
 import _place
 from _cluster import ADOPT, APPLY, DEPLOY, PLAN, LabCluster, well
 from _kubernetes import assert_ready
+from stages.rollback import AUDIT_POLICY, IMAGE_GC
 
 ADDRESSES = [f"10.123.1.{last}" for last in range(11, 16)]
 # The initial cluster. The other two addresses join later as workers.
 CLUSTER = ADDRESSES[:3]
+# The seconds of each successful change of a setting, by component.
+SUCCEEDED: dict[str, float] = {}
 COLLECTION = "Collect the cluster state from the hosts"
 
 
@@ -69,7 +73,7 @@ def control_plane_setting(bench: Bench) -> tuple[float, float]:
     settings = cluster.directory / "group_vars" / "k8s_cluster" / "zz-bench-api.yml"
     first = next(iter(cluster.hosts))
     settings.write_text("event_ttl_duration: 2h\n", encoding="utf-8")
-    ours = applied(bench)
+    ours = SUCCEEDED["control plane"] = applied(bench)
     assert "--event-ttl=2h" in cluster.said(first, "pgrep -a kube-apiserver")
     settings.write_text("event_ttl_duration: 3h\n", encoding="utf-8")
     baseline = bench.run("b", ["-b", PLAYBOOK, "-e", '{"upgrade_cluster_setup": true}']).wall
@@ -97,13 +101,26 @@ def first_deployment(bench: Bench) -> tuple[float, float]:
 def kubelet_setting(bench: Bench) -> tuple[float, float]:
     settings = bench.cluster.directory / "group_vars" / "k8s_cluster" / "zz-bench.yml"
     settings.write_text("kubelet_max_pods: 99\n", encoding="utf-8")
-    ours = applied(bench)
+    ours = SUCCEEDED["kubelet"] = applied(bench)
     assert_max_pods(bench.cluster, 99)
     settings.write_text("kubelet_max_pods: 98\n", encoding="utf-8")
     baseline = bench.run("b", ["-b", PLAYBOOK, "--tags", "download,facts,node"]).wall
     assert_max_pods(bench.cluster, 98)
     well(bench.cluster.run(*ADOPT))
     return ours, baseline
+
+
+def failed_setting(component: str, variables: dict, bench: Bench) -> tuple[float, float]:
+    """The baseline is the successful change of the same component, earlier in this run."""
+    if component not in SUCCEEDED:
+        sys.exit(f"This operation needs its baseline. Select both with: '{component} setting'")
+    bench.cluster.set_variables(**variables)
+    well(bench.cluster.run(*PLAN))
+    bench.disconnect()
+    ran = bench.cluster.run(*APPLY)
+    assert "ROLLED BACK." in ran.output, ran.output[-5000:]
+    bench.cluster.set_variables(**dict.fromkeys(variables))
+    return ran.seconds, SUCCEEDED[component]
 
 
 def planning(bench: Bench) -> tuple[float, float]:
@@ -126,8 +143,10 @@ def assert_max_pods(cluster: LabCluster, count: int) -> None:
 # the previous one leaves.
 OPERATIONS = (
     ("first deployment", first_deployment, 0.65),
-    ("one control plane setting", control_plane_setting, 0.3),
-    ("one kubelet setting", kubelet_setting, 0.3),
+    ("one control plane setting", control_plane_setting, 0.4),
+    ("a failed control plane setting", partial(failed_setting, "control plane", AUDIT_POLICY), 1.2),
+    ("one kubelet setting", kubelet_setting, 0.9),
+    ("a failed kubelet setting", partial(failed_setting, "kubelet", IMAGE_GC), 1.2),
     ("planning", planning, 2),
     ("one more worker", worker, 0.6),
 )
