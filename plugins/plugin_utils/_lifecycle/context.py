@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The context objects that step kinds receive when they are planned and when they run."""
+"""The context objects that Step subclasses receive when they are planned and when they run."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class PlanContext(NamedTuple):
     # The hosts that could not be probed, with the reason for each.
     lost: Mapping[str, Problem]
     record: Deployed | None
-    # The drain forecast, by node name.
+    # The predicted result of draining each node (from drain_forecast), by node name.
     forecast: Mapping[str, Any]
     changed: Changes
     # Hosts that have not finished joining.
@@ -57,7 +57,7 @@ class RecoveryContext(NamedTuple):
 
     cluster: Cluster
     record: Deployed
-    # The recorded members that are still in the inventory.
+    # The deployed etcd members (from deployed.json) that are still in the inventory.
     hosts: Sequence[str]
     # Members with no data or incomplete data.
     empty: Sequence[str]
@@ -68,19 +68,21 @@ class RecoveryContext(NamedTuple):
 class RunContext(NamedTuple):
     """The input for building the commands of a step.
 
-    `folder` is the inventory directory. `checked` is true if an earlier step ran preflight for the same etcd change.
+    `folder` is the inventory directory. `checked` is true if an earlier step already ran preflight for the same change
+    of etcd members, so that this step can skip it.
     """
 
     inventories: Sequence[str]
     folder: Path
     checked: bool = False
-    # The part of the step that runners have accepted, and the inventory's groups.
+    # `remote` is the part of the step that runs on other machines (runners), if any. `groups` are the inventory's
+    # groups.
     remote: OnRunners | None = None
     groups: Mapping[str, Sequence[str]] = {}
 
 
 class Runners(Protocol):
-    """Other machines that add and upgrade workers. `groups` holds the inventory groups."""
+    """Remote machines that run Kubespray to add and upgrade workers. `groups` holds the inventory groups."""
 
     groups: Mapping[str, Sequence[str]]
 

@@ -28,7 +28,8 @@ _NOT_MOVED = "Kubespray does not move the existing data."
 _RECREATED = "If the registry's PersistentVolumeClaim cannot be updated, Kubespray deletes it with the stored images."
 _DETECTED = ("calico_datastore", "etcd")
 _CLAIM = ("registry_disk_size", "registry_storage_access_mode", "registry_storage_class")
-# Changing one of these variables strands data. Each maps to the (variable, value) under which it is used, or None.
+# The variables that select where data is stored, so that changing one leaves the existing data behind. Each maps to the
+# (variable, value) condition under which it applies, or to None if it always does.
 _STORAGE: dict[str, tuple[str, object] | None] = {
     "calico_datastore": ("kube_network_plugin", "calico"),
     "cilium_identity_allocation_mode": ("kube_network_plugin", "cilium"),
@@ -74,7 +75,8 @@ def risks_of(
         for host, each in answers.items()
         if fits(each.get("api_server"), api_risks.SHAPE)
     }
-    # A record can outlive its cluster, for example if the hosts were reinstalled.
+    # If no control plane is installed, ignore the risks from settings.json: it describes a cluster that no longer
+    # exists, for example because the hosts were reinstalled.
     fresh = not live and all(answers.get(host, {}).get("ran") is False for host in control_plane)
     risks = [*recorded(history, bool(live), deletes_leftovers)] if history and not fresh else []
     if live and view.root:
@@ -88,9 +90,9 @@ def risks_of(
 
 
 def _observed(risks: Sequence[Risk], history: History, states: Mapping[str, Any]) -> list[Risk]:
-    """Correct the storage risks with the values observed on control plane hosts, which override the record.
+    """Correct the storage risks found in settings.json with the values that control plane hosts actually use.
 
-    A recorded risk is dropped only if all hosts are configured with the observed value.
+    A risk from settings.json is dropped only if the inventory gives every host the value that is in use.
     """
     found = [*risks]
     for host, state in states.items():
@@ -143,7 +145,8 @@ def recorded(
     for name, hosts in history.changed(history.recorded.hosts).items():
         if name in _STORAGE:
             when, consequence = _STORAGE[name], _RECREATED if name in _CLAIM else _NOT_MOVED
-            # Without a storage class there is no claim yet.
+            # Skip the registry's PersistentVolumeClaim variables if registry_storage_class was unset, because no claim
+            # exists then.
             hosts = [
                 host
                 for host in hosts
@@ -189,8 +192,9 @@ def _needs_kube_vip(history: History, name: str, host: str) -> str:
     if not (old(_KUBE_VIP) and old(name)) or history.values(host).flag(name):
         return ""
     balancer = old("loadbalancer_apiserver")
-    # The API has left kube-vip only if both are IP addresses and differ: a DNS name may resolve to kube-vip's address,
-    # and without a load balancer, kubeconfig files may use that address.
+    # The API no longer depends on kube-vip only if the load balancer's address and kube_vip_address are two different
+    # IP addresses. A DNS name may resolve to kube-vip's address, and without a load balancer, kubeconfig files may use
+    # it.
     endpoints = [
         str(balancer.get("address")) if isinstance(balancer, Mapping) else "",
         str(old("kube_vip_address")),
@@ -243,7 +247,10 @@ def _sentence(risk: Risk) -> str:
 
 
 def restrict(plan: Plan, refused: Sequence[Refusal]) -> Plan:
-    """Add the refusals to the plan, and drop its steps if k8n.cluster.kubespray would refuse one of them."""
+    """Add the refusals to the plan. If there are any, and a step runs Kubespray on the control plane, drop all steps.
+
+    The guard in k8n.cluster.kubespray would refuse that step anyway.
+    """
     guarded = any(
         not step.is_ours and (step.control_plane or step.configures_cluster) for step in plan.steps
     )

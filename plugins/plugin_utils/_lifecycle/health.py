@@ -49,7 +49,10 @@ def evaluate(
     workload: Mapping[str, Judged] | None = None,
     is_applying: bool = False,
 ) -> Health:
-    """Run every check of a deployed cluster. `host_checks` overrides the levels in `checks` for individual hosts."""
+    """Run every check of a deployed cluster, and group the findings by severity.
+
+    `checks` has the user's severity for each check, and `host_checks` overrides it for individual hosts.
+    """
 
     def located(results: Mapping[str, Judged]) -> list[Located]:
         return [

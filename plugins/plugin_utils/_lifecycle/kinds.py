@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Every step kind, in the order in which steps run."""
+"""All Step subclasses, in the order in which a plan runs them."""
 
 from __future__ import annotations
 
@@ -31,8 +31,9 @@ from .steps import (
     upgrade_etcd,
 )
 
-# etcd comes first, because other steps need its final members. Hosts join before others leave, so that evicted pods
-# have room. Settings come last, because an earlier full run applies most of them.
+# etcd steps come first, because other steps need the final etcd members. Hosts join before others leave, so that
+# evicted pods can be rescheduled. Settings come last, because an earlier step's full Kubespray run may already apply
+# them.
 KINDS: list[type[Step]] = [
     rollback.Rollback,
     restore.Restore,
@@ -63,9 +64,9 @@ def named(what: object) -> type[Step]:
 
 
 def in_order(steps: Iterable[Step]) -> list[Step]:
-    """Sort steps in the order of KINDS, but put control plane steps first among the kinds after Add.
+    """Sort steps in the order of KINDS, except that after Add, control plane steps precede all others.
 
-    Until the control plane matches the record, verify fails after any other step.
+    Each step ends with verify, which fails for as long as the control plane differs from deployed.json.
     """
     additions = KINDS.index(add.Add)
 

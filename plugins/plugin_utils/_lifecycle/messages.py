@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Refusals and sentences that several step kinds share."""
+"""Refusals and plan sentences that several Step subclasses share."""
 
 from __future__ import annotations
 

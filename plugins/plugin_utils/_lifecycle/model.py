@@ -35,9 +35,9 @@ class Plan(NamedTuple):
         return STATE.dumps({**self._asdict(), "steps": steps})
 
     def remainder_of(self, saved: Plan) -> Plan | None:
-        """Return this plan as the remainder of the `saved` plan, or None if it is not one.
+        """Return this plan if it is what is left of the approved plan `saved`, otherwise None.
 
-        A remainder has the same digest, and its steps match the last steps of the saved plan.
+        That is so if both have the same digest, and this plan's steps match the last steps of `saved`.
         """
         rest = saved.steps[max(len(saved.steps) - len(self.steps), 0) :]
         steps = tuple(filter(None, (now.remainder_of(was) for now, was in zip(self.steps, rest))))
@@ -59,7 +59,8 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
     for each in fields(kind):
         if each.metadata == OPTIONAL and each.name not in values:
             continue
-        # A default must not stand in for a missing value: it would change what runs.
+        # Raise KeyError for a missing field. Using the default instead would run something that the user did not
+        # approve.
         value = values[each.name]
         if str(each.type).startswith("tuple"):
             values[each.name] = tuple(value)

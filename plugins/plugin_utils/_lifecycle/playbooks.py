@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Arguments of ansible-playbook that several step kinds share."""
+"""Arguments of ansible-playbook that several Step subclasses share."""
 
 from __future__ import annotations
 
@@ -18,8 +18,7 @@ Command = list[str]
 KUBESPRAY, SNAPSHOT = "k8n.cluster.kubespray", "k8n.cluster.snapshot"
 DEPLOY, ACTIVATE = "k8n.cluster.deploy", "k8n.cluster.activate"
 PREPARE, PREFLIGHT = "k8n.cluster.prepare", "k8n.cluster.preflight"
-# Both run preflight first. RECONFIGURE then runs Kubespray; PREFLIGHT_WITH_FACTS gathers the facts that a later run
-# Preflight, and in the same run the facts that a later run with --limit needs.
+# Runs preflight, then gathers the facts of all hosts, which a later run with --limit needs.
 PREFLIGHT_WITH_FACTS = "k8n.cluster.preflight_with_facts"
 VERIFY, ADOPT = CHECKS = ("k8n.cluster.verify", "k8n.cluster.adopt")
 # Kubespray's tags for the local load balancer through which each kubelet reaches the API servers.
@@ -39,29 +38,31 @@ def limit(*hosts: str) -> list[str]:
     return ["--limit", ",".join(hosts)] if any(hosts) else []
 
 
-# For verify: wait for pods that are starting or moving. Unlike AFTER_DEPLOY, do not attribute everything on the hosts
-# to Kubespray, which has not run on the unchanged hosts.
+# Makes verify wait for pods that are starting or moving. Unlike AFTER_DEPLOY, it does not accept the hosts' current
+# files as Kubespray's work, because Kubespray has not run on all hosts.
 AFTER_STEP = extra_vars(k8n_verify_after_step=True)
-# For preflight: expect versions that differ from the deployed ones.
+# Tells preflight that an upgrade is planned, so that it accepts versions that differ from the deployed ones.
 IN_UPGRADE = extra_vars(k8n_planned={"upgrade": []})
 AFTER_DEPLOY = extra_vars(k8n_verify_after_deploy=True)
-# For adopt: attribute the state of the hosts to Kubespray, but keep reporting settings that no run applies.
+# Makes adopt accept the hosts' current files as Kubespray's work, but still report settings that no Kubespray run
+# applies.
 AFTER_FULL_RUN = {"k8n_verify_after_deploy": True, "k8n_verify_after_step": True}
-# Kubespray needs the facts of all hosts despite --limit: for a new worker, and for no_proxy behind a proxy. Its facts
-# playbook runs through our wrapper, which honors waivers, and skips bootstrap_os so that nothing is installed on the
-# other hosts.
+# The command that caches the facts of all hosts. Kubespray needs them even with --limit: to add a worker, and to
+# compute no_proxy. It runs through k8n.cluster.kubespray, which honors the user's waivers, and skips bootstrap_os so
+# that nothing is installed on the other hosts.
 FACTS = [KUBESPRAY, *extra_vars(k8n_playbook="facts"), "--skip-tags", "bootstrap_os"]
 
-# See cert_manager.py.
+# The tags that select Kubespray's cert-manager role, then the arguments that skip that role and that run it without the
+# task that deletes its namespace. See cert_manager.py.
 CERT_MANAGER_TAGS = frozenset({"apps", "cert-manager", "ingress-controller", "upgrade"})
 SKIP_CERT_MANAGER = ("--skip-tags", "cert-manager")
 UPDATE_CERT_MANAGER = ("--tags", "cert-manager", "--skip-tags", "upgrade")
 
 
 class OnRunners(list[str]):
-    """A Kubespray run on workers that runners perform in batches.
+    """A Kubespray run on workers that is split into batches and sent to remote machines (runners).
 
-    `drains` is true if the nodes become unavailable. No batch waits for the workers in `dead`.
+    `drains` is true if the run makes the nodes unavailable. `dead` are workers that are down and are not waited for.
     """
 
     def __init__(

@@ -32,7 +32,10 @@ def name_of(record: Deployed | None, settings: Mapping[str, Any]) -> str:
 
 
 def identity(directory: Path, hosts: Sequence[str]) -> str:
-    """Return a line that identifies the cluster above a destructive prompt. Most clusters share the default name."""
+    """Return a line with the cluster's directory and hosts, to print above a destructive prompt.
+
+    The cluster name alone would not identify it, because most clusters keep the default name.
+    """
     return f"This is the cluster in {directory}, with the hosts {some(hosts, _MOST)}."
 
 

@@ -41,7 +41,7 @@ UPGRADE_WAITS = Fix(
 
 
 def _seconds(data: dict[str, Any]) -> dict[str, float]:
-    # In format version 0, the whole file is the mapping.
+    # A steps.json of format version 0 has no "seconds" key: the whole file maps step kinds to seconds.
     found = data["seconds"] if data.pop("version") else data
     return {kind: float(seconds) for kind, seconds in found.items()}
 
@@ -165,11 +165,12 @@ def run(
     operation.begin(folder)
     if code := execute(plan.steps, inventories, folder, call, say, runners, digest=plan.digest):
         return code
-    # An upgrade stays unfinished after a host's recovery, and while a dead host is left out.
+    # Keep an upgrade marked as unfinished if the last step did not verify the cluster. That is so if the plan only
+    # recovered a host, or left out a dead one.
     is_upgrading = operation.read(folder).upgrade and not plan.steps[-1].verifies
     if not is_upgrading:
         operation.end(folder)
-    # The saved plan is used up: further changes need a new one.
+    # Delete the saved plan, so that it cannot approve any further change.
     (folder / SAVED).unlink()
     end = (
         ", and the cluster is verified."

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The interface of a step kind. The kinds are in steps/ and recovery/steps/, and kinds.py has their order."""
+"""The base class of plan steps. Its subclasses are in steps/ and recovery/steps/; kinds.py has their order."""
 
 from __future__ import annotations
 
@@ -24,7 +24,8 @@ from .playbooks import (
     OnRunners,
 )
 
-# Marks a field that plans of earlier releases lack. It is saved only if set, and its default keeps their behavior.
+# Field metadata for a field that plans saved by earlier releases lack. Such a field is saved only if it is set, and its
+# default must give the behavior of those releases.
 OPTIONAL = {"optional": True}
 
 
@@ -36,25 +37,26 @@ class StepError(Exception):
 class Step(ABC):
     """A step of a plan: one playbook for some hosts. Class methods plan steps; fields are saved in plan.json.
 
-    `addresses` holds the addresses of the hosts that are being removed. `effects` are sentences for the user; they are
-    ignored when steps are compared, because pods come and go. `loses` lists the pods that are lost permanently, with
-    their data.
+    `addresses` holds the addresses of the hosts that are being removed. `effects` are sentences for the user. They are
+    ignored when a step is compared with a saved one, because they name pods, which change. `loses` lists the pods that
+    are deleted permanently, with their data.
 
-    `through` is the host of a remaining etcd member, which takes the snapshot. `members` and `heads` are the groups
-    etcd and kube_control_plane that the step was planned for, in order.
+    `through` is the remaining etcd member that takes the snapshot. `members` and `heads` are the hosts of the groups
+    etcd and kube_control_plane when the step was planned, in order.
 
-    `settings` lists the variables that the step applies. `tags` selects the playbook's tags; "" runs all of it.
+    `settings` lists the variables that the step applies. `tags` is the playbook's --tags value; "" runs all of it.
     `verifies` is false if verify cannot pass until later steps have run.
     """
 
-    # The name of the kind in plan.json.
+    # The name that identifies this subclass in plan.json.
     what: ClassVar[str]
     # The title, with {} for the hosts.
     heading: ClassVar[str]
-    # The key in steps.json, if the heading was reworded after a release.
+    # The key for this step's duration in steps.json. Set it to the old heading if `heading` is reworded, so that stored
+    # durations still apply.
     stored_kind: ClassVar[str] = ""
-    # The playbook that resumes after a failure. "" means rerunning the same command, unless only the final check
-    # failed.
+    # The playbook that the user is told to run after a failure. With "", the advice is to repeat the same command, or
+    # only the final check if that is what failed.
     resumed_by: ClassVar[str] = "k8n.cluster.apply"
     # Whether an interrupted step continues with the remaining hosts.
     resumes_by_host: ClassVar[bool] = False
@@ -81,7 +83,8 @@ class Step(ABC):
     verifies: bool = True
     # The cert-manager namespace to preserve. See cert_manager.py.
     kept_namespace: str = field(default="", metadata=OPTIONAL)
-    # The settings to activate after the run, and their follow-up actions. See effects/planning.py.
+    # The changed settings to put into effect after the Kubespray run, and the actions (restarts, rollouts, deletions)
+    # that do it. See effects/planning.py.
     activates: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
     follow_ups: tuple[Mapping[str, Any], ...] = field(default=(), metadata=OPTIONAL)
 
@@ -102,7 +105,7 @@ class Step(ABC):
 
     @classmethod
     def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
-        """Return the ordered steps, adjusted by a kind that depends on which other steps are planned."""
+        """Return the plan's sorted steps with any changes that depend on which other steps are planned."""
         return steps
 
     @classmethod
@@ -129,7 +132,10 @@ class Step(ABC):
         """Describe the state of the cluster after a failed run, and what to do next."""
 
     def for_runners(self, groups: Mapping[str, Sequence[str]]) -> OnRunners | None:
-        """Return the part that runners can perform. If they accept it, commands() receives it as context.remote."""
+        """Return the part of this step that remote machines (runners) could perform, or None.
+
+        If runners are configured and support it, commands() receives it as context.remote.
+        """
         return None
 
     def files(self) -> Mapping[Path, str]:
@@ -140,7 +146,7 @@ class Step(ABC):
         """Update stored state before the first command, but after first_run. Raises StateError."""
 
     def run(self, command: Command, execution: Execution) -> int:
-        """Run one command and return its exit status. Kinds override this to react to the cluster's current state."""
+        """Run one command and return its exit status. Subclasses override this to adapt it to the live cluster."""
         return execution.call(command)
 
     def cleanup(self, failed: Command, folder: Path) -> Iterable[Command]:
@@ -194,7 +200,7 @@ class Step(ABC):
         return not self.tags or not playbooks.CERT_MANAGER_TAGS.isdisjoint(self.tags.split(","))
 
     def remainder_of(self, saved: Step) -> Step | None:
-        """Return the step to run for the `saved` step, or None if the saved step does not approve this one."""
+        """Return the step to run if the approved step `saved` covers this newly planned one, otherwise None."""
         if self.resumes_by_host and {*self.hosts} <= {*saved.hosts}:
             saved = replace(saved, hosts=self.hosts, through=self.through)
         saved = self._with_my_follow_ups(saved)
@@ -202,10 +208,10 @@ class Step(ABC):
         return self if same and {*self.loses} <= {*saved.loses} else None
 
     def _with_my_follow_ups(self, saved: Step) -> Step:
-        """Return the saved step with this step's activations, and with its follow-up actions if they were approved.
+        """Return a copy of `saved` in which harmless differences from this step are removed, for comparing the two.
 
-        A plan saved by 0.2.0 approves restarts, but no follow-up actions. An interrupted run may have completed some of
-        the approved ones.
+        The copy takes this step's `activates`, which a plan saved by 0.2.0 lacks. It takes this step's follow-up
+        actions if all are in `saved`, because an interrupted run may have completed the others.
         """
         is_approved = all(each in saved.follow_ups for each in self.follow_ups)
         return replace(

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The ansible-playbook commands that several step kinds run, built from a step's fields."""
+"""The ansible-playbook commands that several Step subclasses run, built from a step's fields."""
 
 from __future__ import annotations
 
@@ -50,7 +50,10 @@ def without(dead: Sequence[str]) -> list[str]:
 
 
 def on_all_hosts(command: Command, dead: Sequence[str]) -> Iterator[Command]:
-    """Yield a command that gathers the facts of all hosts. Those of dead workers come from the inventory."""
+    """Yield the commands that run `command` on all hosts except the `dead` workers.
+
+    Kubespray still needs facts for those, so an earlier command derives them from the inventory.
+    """
     if dead:
         yield playbooks.on_hosts(dead=dead)
     yield [*command, *without(dead)]
@@ -79,7 +82,8 @@ def before_kubespray(step: Step) -> Iterator[Command]:
 def after_kubespray(step: Step) -> Iterator[Command]:
     if skipped(step):
         yield [KUBESPRAY, *playbooks.UPDATE_CERT_MANAGER]
-    # Back up a new encryption key before all Secrets depend on it.
+    # Take a snapshot before rewriting the Secrets, so that the new encryption key is backed up before they all depend
+    # on it.
     if any(each["action"] == "rewrite" for each in step.follow_ups):
         yield [SNAPSHOT]
     if step.activates:
@@ -114,7 +118,8 @@ def deploy(step: Step) -> Iterator[Command]:
         *([[playbooks.PREPARE]] if step.is_protected else []),
         *before_kubespray(step),
     )
-    # deploy also activates and verifies, but it records no settings if it skips tags.
+    # The deploy playbook activates the settings, verifies and records them. With --skip-tags it records nothing, so a
+    # separate verify run follows.
     yield in_waves(step, [playbooks.DEPLOY, *given, *skipped(step), *settings(step)])
     if skipped(step):
         yield from after_kubespray(step)

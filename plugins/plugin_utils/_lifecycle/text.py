@@ -41,7 +41,7 @@ def lines(
 ) -> Iterator[str]:
     """Yield the output lines of a plan.
 
-    `times` maps step kinds to their last duration in seconds. For `compared`, see changes.Changes.
+    `times` maps step kinds to their last duration in seconds. `compared` is false if the deployed settings are unknown.
     """
     yield _headline(plan, compared, found, any(each.fix for each in not_in_effect.values()))
     for number, step in enumerate(plan.steps, 1):

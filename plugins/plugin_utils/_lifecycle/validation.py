@@ -28,7 +28,7 @@ from . import options
 from .maintenance.options import gate, search_path
 
 _SNAPSHOTS = ("kept", "max_age_hours", "recipients")
-# Never print these values: a likely mistake is to pass a private key.
+# The variables whose values never appear in an error, because the user may have put a private key into them.
 _NEVER_SHOWN = (snapshots.IDENTITY, snapshots.RECIPIENTS)
 
 
@@ -120,7 +120,7 @@ def _of_checks(given: Mapping[str, object]) -> list[str]:
 
 
 def _identity(variables: Mapping[str, object]) -> tuple[object, ...]:
-    """Return a hashable key for the variables. repr() would decrypt Ansible Vault values."""
+    """Return a hashable key for the variables. It uses id() instead of repr(), which would decrypt vault values."""
     return tuple(
         (name, each if isinstance(each, (str, int)) else id(each))
         for name, each in variables.items()

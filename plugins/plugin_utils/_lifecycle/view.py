@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Everything that a plan depends on, read once: the inventory, the options, the records and the hosts."""
+"""Everything that a plan depends on, read once: the inventory, the options, the state files and the hosts."""
 
 from __future__ import annotations
 
@@ -63,7 +63,8 @@ class View(LiveView):
     ) -> None:
         super().__init__(action, task_vars, arguments)
         left_out = [host for host in self.cluster.hosts if host in arguments["left_out"]]
-        # apply refuses any --limit: its steps run in a play on localhost, which is in no inventory group.
+        # apply refuses every --limit, even one with all hosts, because its steps run in a play on localhost, which the
+        # limit would exclude.
         if left_out or (arguments["apply"] and limited):
             without = f", but --limit excludes {some(left_out)}" if left_out else ""
             raise RefusedError("", f"A plan covers the whole cluster{without}. Remove --limit.")
@@ -99,7 +100,8 @@ class View(LiveView):
         self.apis: Mapping[str, Any] = arguments["apis"]
         self.forecast = self._drains(arguments["forecast"], upgrades)
 
-        # The differences between the above. Changes made by an unfinished upgrade are not drift.
+        # The differences between the inventory, the state files and the hosts. Changes made by an unfinished upgrade do
+        # not count as drift.
         self.conflicts = [*_blocking(arguments["differences"])]
         self.drifted = (
             {} if self.begun and upgrades else drift.changed(baseline, arguments["probes"])
@@ -112,8 +114,8 @@ class View(LiveView):
             self.host_levels,
             is_applying=self.is_applying,
         )
-        # Ignore unchanged settings if there is drift (repaired only on request) or an upgrade (which changes
-        # templates).
+        # Check unchanged settings against the cluster only if there is no drift and no upgrade. Either would cause
+        # mismatches that have nothing to do with the setting.
         trusted = {
             name: each
             for name, each in arguments["expected"].get("settings", {}).items()

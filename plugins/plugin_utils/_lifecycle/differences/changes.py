@@ -57,10 +57,11 @@ def to_record(
     pending: Collection[str] = (),
     in_effect: Collection[str] = (),
 ) -> Digests:
-    """Return the setting digests to record for a verified cluster.
+    """Return the digests of the settings to store in settings.json after the cluster has passed verification.
 
-    A setting that has not been applied keeps its previous digest. `installed` is true if a full Kubespray run has just
-    finished. `pending` and `in_effect` name the variables whose status was observed on the cluster.
+    A setting that has not been applied keeps its digest from `before`. `installed` is true if a full Kubespray run has
+    just finished. `pending` names the variables that were observed not to be in effect, and `in_effect` those observed
+    to be.
     """
     hosts = {host: dict(now) for host, now in chosen.digests.items()}
     kept = {name: [*hosts] for name in pending}
@@ -90,7 +91,10 @@ def _disabled_addon(
 
 
 def unset_facts(live: Mapping[str, Settings]) -> frozenset[str]:
-    """Return Kubespray's conditional facts that cannot be set, given the kubelet configuration on the hosts."""
+    """Return the facts that Kubespray will not set on this cluster, judging by the hosts' kubelet configuration.
+
+    These are the facts for an immutable OS or for CRI-O, if no host uses one.
+    """
     files = [(path, values) for places in live.values() for path, values in places.items()]
     environments = [values for path, values in files if path.endswith("/kubelet.env")]
     sockets = [
@@ -123,7 +127,7 @@ def find(
     changed = {name: hosts for name, hosts in chosen.changed(before).items() if name not in unused}
     if not changed:
         return NOTHING._replace(drifted=drifted)
-    # Created only now, because it reads all of Kubespray's files.
+    # Create Roles only if something has changed, because it reads all of Kubespray's files.
     roles = Roles(chosen.root)
     selection = Selection(roles, unset)
     reached: dict[str, Reach] = {}
@@ -135,7 +139,7 @@ def find(
         elif (reach := selection.reach(name)).tags != frozenset():
             reached[name] = reach
         else:
-            # Only another playbook reads this variable, so the cluster needs no change.
+            # No role of cluster.yml reads this variable, so the cluster needs no change.
             del changed[name]
             elsewhere.append(name)
     return Changes(reached, changed, drifted, tuple(refused), elsewhere=tuple(elsewhere))

@@ -7,9 +7,9 @@
 
 """Compute the change of etcd members, and check that it can be made without losing quorum.
 
-Members are removed before others are added. Kubespray configures a new member with the hosts of the etcd group, and the
-new member never starts if an existing member is missing from that group. With an even number of members, Kubespray also
-restarts too many at once.
+Old members are removed before new ones are added, for two reasons. Kubespray gives a new member the inventory's etcd
+group as its peers, and it never starts if a current member is missing from that list. And while the member count is
+even, Kubespray restarts too many members at once.
 """
 
 from __future__ import annotations
@@ -60,13 +60,15 @@ def change(
     etcd, wanted = cluster.etcd_state, tuple(groups.get(ETCD, ()))
     heads = tuple(groups.get(CONTROL_PLANE, ()))
     if etcd.members is None:
-        # Only hosts in the etcd group are probed, so no response may mean that all members were replaced.
+        # No member responded. Only the hosts now in the etcd group are probed, so the user may have replaced all
+        # deployed members in the inventory. If so, return that as a change.
         were = {member.name for member in (record.etcd if record else ())}
         is_new = bool(were) and were.isdisjoint(wanted)
         return Change(wanted, heads, (), wanted, {}, {}) if is_new else None
     host_at = _host_at(cluster, record)
     started = [host for host in wanted if (found := etcd.of(host)) and found.started]
-    # The record lists the etcd group, which kubeadm-managed etcd ignores.
+    # deployed.json lists the inventory's etcd group. That says nothing about kubeadm-managed etcd, so use the running
+    # members there.
     written = record.etcd if record and not cluster.etcd_state.in_pods else None
     known = tuple(started if written is None else (member.name for member in written))
     join = tuple(host for host in wanted if host not in started or host not in known)
@@ -77,7 +79,8 @@ def change(
             continue
         where = hosts_of(member.urls)
         name = next(filter(None, map(host_at.get, where)), None)
-        # apply passes the ID to Ansible as a variable, so anything but a plain word could be a template.
+        # Treat a member as unknown unless its ID is a plain word: apply passes the ID to Ansible as a variable, where
+        # other text could be rendered as a template.
         if name and name not in wanted and is_word(member_id):
             leave[name] = member_id
         else:
@@ -213,7 +216,8 @@ def _name_conflicts(cluster: Cluster, change: Change) -> Iterator[Refusal]:
     names = {host: member.name if (member := etcd.of(host)) else "" for host in change.wanted}
     for host in change.wanted:
         given = str(cluster.hosts[host].variables.get("etcd_member_name") or counts[host])
-        # In a new member's configuration, Kubespray names the other members by position, not by their real names.
+        # A name is taken if it is another member's real name or its positional name (etcd1, etcd2, ...). Kubespray uses
+        # the positional names for the peers in a new member's configuration.
         taken = {each[other] for each in (counts, names) for other in each if other != host}
         if names[host] and names[host] != given:
             name = word(names[host])

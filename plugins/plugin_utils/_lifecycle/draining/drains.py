@@ -24,14 +24,15 @@ _SHAPE = {**DRAIN, "together": [str], "overlapping": [{"pod": str, "budgets": [s
 def effective(
     drain: object, variables: Mapping[str, Any], accepted: Collection[str], upgrade: bool
 ) -> dict[str, Any] | None:
-    """Return a node's drain forecast without the budgets that would not stop Kubespray, or None if unknown.
+    """Return a node's predicted drain result, ignoring PodDisruptionBudgets that would not stop Kubespray.
 
-    The `notes` of the result name the ignored budgets.
+    The `notes` of the result name the ignored budgets. Return None if `drain` is not a valid drain_forecast result.
     """
     if upgrade and not _flag(variables, "drain_nodes", True):
         nothing: dict[str, Any] = {key: [] for key in _SHAPE}
         notes = ["Cordoned but not drained: drain_nodes is false."]
-        # Keep the keys by which waves are chosen.
+        # Nothing is evicted, but keep the forecast's data on pod placement, which decides which nodes are upgraded
+        # together.
         return {
             **(drain if isinstance(drain, Mapping) else {}),
             **nothing,
@@ -72,7 +73,7 @@ def obstacle(drain: Mapping[str, Any]) -> Refusal | None:
             "Change the selectors so that each pod has one budget, then plan again.",
         )
     if forbidden := drain["forbidden"]:
-        # -e replaces the whole list.
+        # Repeat the budgets that are already accepted, because the suggested -e replaces the whole list.
         names = ",".join(map(word, [*drain.get("accepted", ()), *forbidden]))
         return (
             f"PodDisruptionBudgets block the eviction of its pods: {some(forbidden)}.",
@@ -97,5 +98,5 @@ def _bypass(variables: Mapping[str, Any], upgrade: bool) -> str:
 
 
 def _flag(variables: Mapping[str, Any], name: str, default: bool) -> bool:
-    # Kubespray uses these without the bool filter, so the string "false" is true.
+    # Use plain truthiness, because Kubespray tests these variables without `| bool`: the string "false" counts as true.
     return bool(variables.get(name, default))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Choose the nodes that are drained together, for upgrades, runners and maintain."""
+"""Group nodes into waves: sets of nodes that are drained at the same time in an upgrade or maintenance."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 from ..._live.shape import Added, fits
 from ..._text.outside import show
 
-# Kubespray's default.
+# Kubespray's default for `serial`: the share of the workers that is upgraded at once.
 DEFAULT_SERIAL = "20%"
 RULE = (
     "No wave takes all the nodes that serve a workload, or more pods than a PodDisruptionBudget allows unless they can "
@@ -32,7 +32,7 @@ _SHAPE = {
 
 
 class Load(NamedTuple):
-    """The pods that stop with a node. See loads() in module_utils/_cluster/drain.py."""
+    """The workloads and pods that are disrupted if a node goes down. See module_utils/_cluster/drain.py."""
 
     node: str
     # Workload with a ready pod on this node -> number of nodes on which it has a ready pod.
@@ -44,7 +44,7 @@ class Load(NamedTuple):
         return self._replace(budgeted=[{**pod, "spare": {}} for pod in self.budgeted])
 
 
-# By host.
+# Maps an inventory host to the Load of its node.
 Loads = Mapping[str, Load]
 
 
@@ -71,9 +71,10 @@ def loads(forecast: Mapping[str, Any]) -> Loads:
 
 
 def chosen(hosts: Iterable[str], sizes: Sequence[int], known: Loads) -> Iterator[list[str]]:
-    """Split the hosts into waves that follow RULE, keeping their order if possible.
+    """Split the hosts into waves, so that no wave takes down a whole workload or exceeds a disruption budget.
 
-    The last of `sizes` repeats. A host whose pods are unknown gets its own wave.
+    The hosts keep their order if possible. `sizes` has the maximum size of each wave, and its last value repeats. A
+    host that is not in `known` gets a wave of its own.
     """
     pending = deque(hosts)
     for size in chain(sizes, repeat(sizes[-1])):
@@ -83,7 +84,8 @@ def chosen(hosts: Iterable[str], sizes: Sequence[int], known: Loads) -> Iterator
         drained = Counter(iter(known[wave[0]].spread if wave[0] in known else ()))
         while pending and len(wave) < size and wave[0] in known:
             host = pending.popleft()
-            # Ignore workloads that run on one node only: no grouping keeps them available.
+            # Defer the host if the wave would then hold every node of some workload. A workload on a single node does
+            # not count, because no grouping keeps it available.
             if (
                 host not in known
                 or any(1 < drained[name] + 1 == nodes for name, nodes in known[host].spread.items())
@@ -98,7 +100,10 @@ def chosen(hosts: Iterable[str], sizes: Sequence[int], known: Loads) -> Iterator
 
 
 def _exceeds_a_budget(wave: Sequence[Load]) -> bool:
-    """Return whether a drain could wait for a pod that cannot start until the wave ends."""
+    """Return whether draining these nodes together could get stuck on a PodDisruptionBudget.
+
+    That happens if the budget needs evicted pods to be ready again, but they can run only on nodes of this wave.
+    """
     by_budget: dict[str, list[tuple[str, Mapping[str, Any]]]] = {}
     for load in wave:
         for pod in load.budgeted:
@@ -106,7 +111,8 @@ def _exceeds_a_budget(wave: Sequence[Load]) -> bool:
     nodes = {load.node for load in wave}
     for entries in by_budget.values():
         holders, pods = {node for node, _pod in entries}, [pod for _node, pod in entries]
-        # No grouping helps with the pods of one node that cannot move even if it is drained alone.
+        # If all these pods are on one node and cannot move even when it is drained alone, a smaller wave would not
+        # help.
         is_avoidable = len(holders) > 1 or _can_move(pods, holders)
         if len(pods) > pods[0]["allowed"] and is_avoidable and not _can_move(pods, nodes):
             return True
@@ -114,7 +120,10 @@ def _exceeds_a_budget(wave: Sequence[Load]) -> bool:
 
 
 def _can_move(pods: Iterable[Mapping[str, Any]], cordoned: Collection[str]) -> bool:
-    """Return whether each pod has a spare node, with a topology domain of its own if it needs one."""
+    """Return whether each pod can be rescheduled on a node that is not in `cordoned`.
+
+    Pods that must be spread out each need a different topology domain, such as a zone.
+    """
     taken: set[str] = set()
     for pod in sorted(pods, key=lambda each: len(each["spare"])):
         domains = (str(domain) for node, domain in pod["spare"].items() if node not in cordoned)

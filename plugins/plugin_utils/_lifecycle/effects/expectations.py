@@ -30,7 +30,8 @@ from ..risks.manual_edits import old_value, old_values
 from . import remedies
 from .model import CHECKPOINT, Check, Expected, FollowUp, nothing
 
-# Skip variables that more tasks than this read, such as directories. The second limit is for unchanged variables.
+# The effect of a variable is not predicted if more Kubespray tasks than this read it, as is typical for a directory.
+# The second, lower limit applies to variables that have not changed.
 _MAX_TASKS, _MAX_TASKS_UNCHANGED = 60, 6
 # Maximum number of hosts to render templates for. Hosts with identical variables count as one.
 _MAX_RENDERED = 8
@@ -217,7 +218,7 @@ class Builder:
                     self._follow(found, action, target, check["hosts"])
 
     def _checks(self, change: Change, hosts: list[str]) -> Iterator[tuple[Check, str]]:
-        """Yield each check for this change, with the target of its follow-up action."""
+        """Yield (check, target) pairs that test for this change. `target` is what a follow-up action would act on."""
         output = change.output
         kind, target = output.kind, output.target
         if not _TARGET.fullmatch(target):

@@ -12,7 +12,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TypedDict
 
-# The extra variable in which apply passes a step's settings and follow-up actions to a child run.
+# The name of the extra variable in which apply tells a step's playbooks which settings the step applies, and which
+# follow-up actions (such as restarts) they need.
 STEP = "k8n_step_settings"
 IGNORED = "k8n_ignore_live_settings"
 # The follow-up action that drains a node and deletes a checkpoint of its kubelet. The executor runs it, in each wave.
@@ -20,10 +21,10 @@ CHECKPOINT = "checkpoint"
 
 
 class _Deletion(TypedDict, total=False):
-    """The optional keys of a check.
+    """The optional keys of a Check for a leftover file or object.
 
-    `deletion` is the action and target of the follow-up that deletes the checked item. `own` holds the digests that
-    prove that Kubespray created the item.
+    `deletion` is the [action, target] of the follow-up that deletes the leftover. `own` holds the digests that prove
+    that Kubespray created it.
     """
 
     deletion: list[str]
@@ -31,7 +32,10 @@ class _Deletion(TypedDict, total=False):
 
 
 class Check(_Deletion):
-    """A check for settings_probe. `added` and `removed` are entry digests; `label` is shown to the user."""
+    """A test of whether a setting is in effect, for the settings_probe module.
+
+    `added` and `removed` are digests of the entries that must be present and absent. `label` is shown to the user.
+    """
 
     kind: str
     target: str
@@ -44,7 +48,10 @@ class Check(_Deletion):
 
 
 class FollowUp(TypedDict):
-    """An action for settings_activate. An empty `hosts` means all hosts."""
+    """An action that a changed setting needs besides the Kubespray run, such as a rollout or a deletion.
+
+    The settings_activate module performs it. An empty `hosts` means all hosts.
+    """
 
     action: str
     target: str

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The outcome of each setting after a run, which apply prints last."""
+"""Determine whether each setting is in effect after a Kubespray run, for the summary at the end of apply."""
 
 from __future__ import annotations
 

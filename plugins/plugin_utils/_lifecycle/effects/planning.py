@@ -35,7 +35,7 @@ _RESTARTS = (
 
 
 class Effects:
-    """The expectations of settings_expected, and what settings_probe has observed before any change."""
+    """The expected effects of the settings, together with their state on the cluster before any change."""
 
     def __init__(self, expected: Expectations, observed: Mapping[str, Any]) -> None:
         self._expected = {name: _only_own(name, each, observed) for name, each in expected.items()}
@@ -55,7 +55,10 @@ class Effects:
         }
 
     def corrected(self, recorded: Digests) -> Digests:
-        """Return the recorded digests, marking values that the running cluster contradicts as changed."""
+        """Return `recorded` with a dummy digest for each setting that the running cluster contradicts.
+
+        Such a setting then counts as changed, so that the plan applies it again.
+        """
         return {
             host: {
                 name: "differs" if name in self.contradicted else digest
@@ -83,7 +86,7 @@ class Effects:
                 )
 
     def attach(self, steps: Sequence[Step], names: Sequence[str]) -> tuple[Step, ...]:
-        """Attach the follow-up actions of all settings to the last step that configures the cluster."""
+        """Add the settings' follow-up actions, such as rollouts, to the last step that configures the whole cluster."""
         last = max(
             (number for number, step in enumerate(steps) if step.configures_cluster), default=None
         )
@@ -91,7 +94,8 @@ class Effects:
             return tuple(steps)
         known = [self._expected[name] for name in names if name in self._expected]
         follow_ups = [*{str(one): one for each in known for one in each["follow_ups"]}.values()]
-        # Rollouts go first, because the new pods are the ones that recreate a ConfigMap.
+        # Run the rollouts first: when a later action deletes a ConfigMap to have it recreated, the new pods must be the
+        # ones that recreate it.
         follow_ups.sort(key=lambda each: each["action"] != "rollout")
         effects = [
             *(remedies.sentence(each["action"], each["target"]) for each in follow_ups),
@@ -115,13 +119,17 @@ class Effects:
 
 
 def _only_own(name: str, expected: Expected, observed: Mapping[str, Any]) -> Expected:
-    """Drop the deletions of items that were not proven to be Kubespray's, and add a note for each kept item."""
+    """Remove from `expected` each deletion of a file or object that Kubespray is not proven to have created.
+
+    A note is added for each item that is kept as a result.
+    """
     seen = verdicts.observations(name, expected, observed)
     allowed: dict[tuple[str, ...], dict[str, bool]] = {}
     kept: dict[tuple[str, str], list[str]] = {}
     for check, host, state in seen:
         if "deletion" in check:
-            # The label or taint now has another value, so it is not deleted.
+            # Do not delete a leftover label or taint that now has a different value: it is no longer the one that the
+            # old setting created.
             is_replaced = check["is_leftover"] and state == DIFFERS
             allowed.setdefault(tuple(check["deletion"]), {})[host] = (
                 state not in _KEPT and not is_replaced

@@ -26,7 +26,8 @@ from ..._kubespray.prediction.outputs import Output
 from ..._kubespray.settings.values import Values
 from .model import CHECKPOINT
 
-# Leftover files that stay in effect. Any other file is unused without its setting, or predates Kubespray.
+# Matches the files that still have an effect after their setting is removed, and so must be deleted. Any other leftover
+# file is unused without its setting, or predates Kubespray.
 _ACTIVE_FILE = re.compile(
     r".*/(certs\.d/[^/]+/hosts\.toml|[\w-]+\.service\.d/http-proxy\.conf|manifests/kube-vip\.yml)"
 )
@@ -37,7 +38,7 @@ _STATELESS = frozenset(
         "PodDisruptionBudget", "Role", "RoleBinding", "Service", "ServiceAccount",
     }
 )  # fmt: skip
-# Add-ons that running pods depend on.
+# Matches the add-ons that running pods depend on. apply never deletes their objects.
 _IN_USE = re.compile(
     r"coredns|nodelocaldns|network_plugin|csi|cloud_controller|provisioner|metallb|nvidia"
 )
@@ -90,9 +91,9 @@ def sentence(action: str, target: str) -> str:
 
 
 def stays_active(leftover: Output) -> bool:
-    """Return whether a leftover keeps the old value in effect.
+    """Return whether a file or object that Kubespray no longer writes keeps the setting's old value in effect.
 
-    Objects that may hold data never count, and are never deleted.
+    Return False for objects that may hold data, so that they are never deleted.
     """
     if leftover.kind == "file":
         return bool(_ACTIVE_FILE.fullmatch(leftover.target))
@@ -154,7 +155,8 @@ def after_change(change: Change) -> str:
         and change.added | change.removed
     ):
         return "recreate"
-    # Kubespray appends the line only if it is absent. A line that the old value did not write belongs to the user.
+    # Remove the line that the old value wrote, because Kubespray appends a new line only if none exists. If the old
+    # value wrote none, an existing line is the user's and stays.
     return "line" if output.kind == "line" and not change.is_new else ""
 
 
@@ -176,10 +178,10 @@ def outdated_checkpoints(change: Change) -> Iterator[str]:
 
 
 def comes_first(action: str, target: str) -> bool:
-    """Return whether the action must run before Kubespray.
+    """Return whether a follow-up action must run before Kubespray instead of after it.
 
-    An old line must be gone for Kubespray to write the new one, and the DNS autoscaler would undo the replica count
-    that Kubespray sets.
+    An old line in a file must be removed before Kubespray writes the new one. The DNS autoscaler must be deleted first,
+    because it would undo the replica count that Kubespray sets.
     """
     return action == "line" or (
         action == "object" and target.startswith("Deployment.apps/kube-system/dns-autoscaler")
@@ -187,7 +189,10 @@ def comes_first(action: str, target: str) -> bool:
 
 
 def to_rewrite(name: str, values: Values) -> Iterator[str]:
-    """Yield the resources to store again, because the API server encrypts an object only when it is written."""
+    """Yield the API resources to rewrite after a change of encryption at rest.
+
+    The API server encrypts an object only when it is written.
+    """
     if name in _ENCRYPTION and values.flag(_ENCRYPTION[0]):
         yield from map(str, values.get(_ENCRYPTION[1]) or ())
 

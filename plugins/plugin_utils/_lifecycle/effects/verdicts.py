@@ -65,7 +65,7 @@ def remedy(expected: Expected) -> Fix:
 
 
 def unmet(name: str, expected: Expected, observed: Mapping[str, Any]) -> bool:
-    """Whether the operator has yet to run the commands that must precede Kubespray."""
+    """Return whether the user has yet to run the manual commands that this variable needs before Kubespray."""
     differing = _states(name, expected, observed).get(DIFFERS, ())
     return expected["is_precondition"] and any(
         each["target"].startswith("IPPool") for each in differing
@@ -77,8 +77,8 @@ def observations(
 ) -> list[tuple[Check, str, str]]:
     """Return (check, host, state) for every check of a variable.
 
-    If one object of an add-on has another owner or cannot be read, the add-on's other objects get the same state,
-    because that object may need them.
+    If one object of an add-on was created by someone else or cannot be read, all of the add-on's objects get that
+    state. None of them is then deleted, because that object may depend on them.
     """
     found = []
     for number, check in enumerate(expected["checks"]):
@@ -144,7 +144,8 @@ def _verdict(name: str, expected: Expected, states: Mapping[str, list[Check]]) -
 
 
 def _pending(name: str, expected: Expected, states: Mapping[str, list[Check]]) -> Verdict | None:
-    # An operator may have replaced an add-on, so a missing object does not contradict a recorded value.
+    # A missing object counts only if the setting has changed. Otherwise the user may have replaced the add-on on
+    # purpose.
     if wrong := [
         *states.get(DIFFERS, ()),
         *(states.get(MISSING, ()) if expected["is_changed"] else ()),

@@ -55,7 +55,8 @@ class HostOptions(NamedTuple):
     attempts: Sequence[Mapping[str, Any]]
     pod_selector: str
     reboot_timeout: int
-    # Kubespray's confirm and pause variables, each as (before the drain, before the uncordon).
+    # Kubespray's variables for a confirmation prompt and for a pause. Each pair is (before the drain, before the
+    # uncordon).
     confirms: tuple[bool, bool] = (False, False)
     pauses: tuple[int, int] = (0, 0)
     hooks: Sequence[str] = ()
@@ -145,7 +146,7 @@ def read(
         for host, each in variables.items()
         if host not in dead
     }
-    # Accepted only as an extra variable: in group_vars it would prevent every resume.
+    # Read the option that restarts the maintenance only from -e: in group_vars it would prevent every resume.
     restart = _Variables(extra.get, errors).flag(RESTART, False)
     _refuse(errors)
     name = plan_options.ACCEPT_BUDGETS
@@ -154,7 +155,7 @@ def read(
 
 
 def gate(get: Reader, search: Sequence[Path]) -> Gate:
-    """Read the options of the workload gate. Raises RefusedError."""
+    """Read the options of the workload health check that must pass between drains. Raises RefusedError."""
     errors: list[str] = []
     given, name = _Variables(get, errors), "k8n_accept_workloads"
     tasks = given.text(_GATE, "", expected="a path")
@@ -254,7 +255,7 @@ def _task_file(name: str, search: Sequence[Path], errors: list[str], variable: s
     except OSError as exc:
         errors.append(f"{variable}: cannot read {path}: {exc.strerror}.")
     except yaml.YAMLError as exc:
-        # The parser's message quotes the line, which may hold a secret.
+        # Report only the line number. The parser's message quotes the line, which may hold a secret.
         mark = getattr(exc, "problem_mark", None)
         errors.append(
             f"{variable}: {path} is not valid YAML{f' at line {mark.line + 1}' if mark else ''}."

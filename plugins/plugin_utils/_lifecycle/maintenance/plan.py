@@ -31,7 +31,7 @@ class Request(NamedTuple):
     zones: Mapping[str, str]
     # The control plane and etcd hosts.
     core: Sequence[str]
-    # The boot ID and PID namespace of this run.
+    # The boot ID and PID namespace of this Ansible process, to detect whether it runs on one of the cluster's hosts.
     identity: Mapping[str, str]
     in_pod: bool
 
@@ -44,7 +44,7 @@ class Plan(NamedTuple):
     survey: Survey
     systems: Mapping[str, System]
     loads: waves.Loads = MappingProxyType({})
-    # The result of postponed(), until those hosts are back in service.
+    # The hosts that are taken out of an interrupted wave (see postponed()). Cleared once they are uncordoned.
     leaving: Sequence[str] = ()
 
     @property
@@ -105,7 +105,7 @@ class Plan(NamedTuple):
         return [*found, *last]
 
     def knowing(self, forecast: Mapping[str, Any]) -> Plan:
-        """Return a copy of the plan that uses the pod placement of this forecast."""
+        """Return a copy of the plan that knows which pods run on each node, from drain_forecast's results."""
         by_host = {host: forecast.get(self.survey.node_name(host)) for host in self.pending}
         options = self.request.options.hosts
         return self._replace(
@@ -116,9 +116,10 @@ class Plan(NamedTuple):
         )
 
     def postponed(self, forecast: Mapping[str, Any]) -> list[str]:
-        """Return the hosts that leave an interrupted wave, because it is too large or its drains block each other.
+        """Return the hosts to take out of an interrupted wave that is now too large, or whose drains are blocked.
 
-        These are healthy and still have pods to evict, so they can return to service until a later wave.
+        Only healthy hosts that still have pods to evict qualify. They return to service, and are maintained in a later
+        wave.
         """
         wave = [*self.progress.active]
         found = {host: self.drain(host, forecast) or {} for host in wave}

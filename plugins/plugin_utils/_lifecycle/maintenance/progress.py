@@ -26,7 +26,7 @@ from ..._text.words import some
 from ..options import DEAD
 from .options import RESTART, Options, Work
 
-# Older progress is discarded, so that the finished hosts are maintained again.
+# Saved progress older than this is discarded, so the next run maintains the already finished hosts again.
 _MAX_AGE_SECONDS = 7 * 86400
 
 
@@ -50,7 +50,8 @@ class Progress:
     hosts: list[str] = field(default_factory=list)
     done: list[str] = field(default_factory=list)
     active: dict[str, Active] = field(default_factory=dict)
-    # Whether verification has started, so that the run itself may have uncordoned the active hosts.
+    # True once the active hosts are being verified. From then on, an uncordoned host does not mean that the user
+    # uncordoned it.
     verifying: bool = False
 
     @property

@@ -26,14 +26,15 @@ from .options import NEVER
 from .plan import Plan
 from .survey import Survey
 
-# Findings on other nodes that a drained node can cause, because CoreDNS may have run on it.
+# The DNS findings on other nodes that a resumed run tolerates, because CoreDNS may have run on the drained node.
 _EXPLAINED = ("cluster_dns_silent", "pod_dns_failed")
 
 
 def at_start(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[Refusal]:
-    """Yield the reasons not to start.
+    """Yield the reasons not to start the maintenance.
 
-    A resumed run tolerates only the findings and exhausted budgets that the interrupted hosts explain.
+    A resumed run tolerates findings and exhausted disruption budgets only if the hosts that were interrupted can be
+    their cause.
     """
     survey, pending = plan.survey, plan.pending
     for host in plan.request.options.dead:
@@ -69,7 +70,8 @@ def at_start(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[Refusal]:
 
 def _is_unhealthy(plan: Plan) -> bool:
     active, blocking = plan.progress.active, plan.survey.findings.blocking
-    # If the interrupted hosts only need verification, that verification checks every finding anyway.
+    # If the interrupted hosts only need verification, nothing goes down before it, and it rechecks every finding. So do
+    # not refuse here.
     if active and not any(map(plan.needs_downtime, active)):
         return False
     is_drained = not all(map(plan.survey.is_schedulable, active))

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Take hosts through drain, work, reboot, verification and uncordon. Only child runs contact them."""
+"""Take hosts through drain, updates and tasks, reboot, verification and uncordon.
+
+This code does not contact the hosts itself: it starts runs of maintain_hosts.yml that do.
+"""
 
 from __future__ import annotations
 
@@ -32,11 +35,13 @@ from .survey import Results, Survey, systems
 _SETTLE_SECONDS = 120
 # Verification is retried: the probe does not wait for etcd, and the API briefly reports a node's pre-reboot status.
 _VERIFY_RETRIES, _RETRY_SECONDS = 2, 10
-# Kubespray's haproxy needs two successful checks, 15 s apart.
+# With two API servers, the pause before the second goes down. Kubespray's haproxy uses the first one again only after
+# two successful health checks, 15 s apart.
 _LOAD_BALANCER_SECONDS = 30
-# Tolerated during verification: a system pod may be schedulable only on the node that is still cordoned.
+# A finding that verification ignores: a system pod may be schedulable only on the node that is still cordoned.
 _EXPECTED = "system_pod_not_placed"
-# A webhook's pod may also need the cordoned node, and its absence blocks the workload test.
+# The finding for an admission webhook that does not respond. Its pod may need the cordoned node, so the node is
+# uncordoned and verified again.
 _WEBHOOK = "webhook_silent"
 
 
@@ -46,7 +51,7 @@ class Roll:
 
     request: Request
     directory: Path
-    # Runs maintain_hosts.yml with this step. Returns None if it fails.
+    # A function that runs maintain_hosts.yml with the given parameters, and returns its results, or None if it fails.
     child: Callable[[Mapping[str, Any]], Results | None]
     evaluate: Callable[[Results], Survey]
     say: Callable[[str], None]
@@ -57,7 +62,8 @@ class Roll:
         stored = progress.STATE.read(self.directory)
         active = stored.active if stored else {}
         hosts = sorted({*request.core, *request.options.hosts})
-        # If the only API server has just rebooted, nothing is known until it has started.
+        # Wait for interrupted control plane and etcd hosts to start first. If the only API server has just rebooted,
+        # the inspection would otherwise learn nothing.
         settle = [host for host in active if host in request.core]
         results = self.child({"settle": settle, "inspect": hosts, "test": not active})
         if results is None:
@@ -118,10 +124,11 @@ class Roll:
         return maintained
 
     def _split(self, plan: Plan) -> Plan:
-        """Return the hosts that leave an interrupted wave to service."""
+        """Uncordon the hosts in `plan.leaving`, and remove them from the interrupted wave."""
         active, leaving = plan.progress.active, [*plan.leaving]
         ours = [host for host in leaving if active[host].uncordon]
-        # The evicted pods may need a node that stays cordoned. If there is one, the wait follows its maintenance.
+        # Wait for the evicted workloads to recover only if no host of the wave stays cordoned. Otherwise they may need
+        # that host, so the wait happens after its maintenance.
         recover = leaving if len(leaving) == len(active) else []
         if (ours or recover) and self._run(plan, uncordon=ours, recover=recover) is None:
             raise self._stopped(
@@ -207,7 +214,8 @@ class Roll:
     ) -> Survey:
         core = self.request.core
         peers = core if {*core} & {*plan.pending} else [plan.survey.api_host(batch)]
-        # Findings that a resume has tolerated must be gone before the next batch.
+        # Also inspect every host with a blocking finding. A resumed run may have tolerated it, but it must be gone
+        # before the next batch.
         suspects = {
             place
             for place, _problem in plan.survey.findings.blocking
@@ -262,7 +270,7 @@ class Roll:
         hosts = {
             host: {
                 **self.request.options.hosts[host]._asdict(),
-                # The hooks follow a host's maintenance.
+                # Skip the post-maintenance hooks of a postponed host, which has not been maintained yet.
                 **({"hooks": []} if host in plan.leaving else {}),
                 "node": plan.survey.node_name(host),
                 "apt": work.update

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A snapshot of the cluster state during a maintenance, built from the results of a child run."""
+"""The cluster's state at one point of a maintenance, built from the results of a maintain_hosts.yml run."""
 
 from __future__ import annotations
 
@@ -51,9 +51,10 @@ class System(NamedTuple):
     unheld: Sequence[str]
 
     def runs(self, process: Mapping[str, str]) -> bool:
-        """Whether the process with this identity runs on the host, directly or in a container.
+        """Return whether a process runs on this host, directly or in a container.
 
-        A host that is itself a container can share the process's kernel without running it.
+        `process` has its boot ID and PID namespace. The boot ID alone is not enough, because a host that is itself a
+        container shares it with everything else on that kernel.
         """
         namespaces = (_INITIAL_NAMESPACE, process["pid_namespace"])
         return self.boot_id == process["boot_id"] and self.pid_namespace in namespaces
@@ -141,7 +142,8 @@ def read(
             if outcome.state not in (states.RUNNING, states.DISABLED):
                 untested[host] = outcome.reason
             elif tested[host].unknown and not any(tested[each].problems for each in workload.nodes):
-                # If any node has a finding, that finding's level decides instead.
+                # An unknown test result counts as untested only if no node has a finding. Otherwise that finding's
+                # severity decides whether to continue.
                 untested[host] = tested[host].unknown[0][1].rstrip(".")
     host_levels = {**wanted["levels"]}
     for host in left_out:

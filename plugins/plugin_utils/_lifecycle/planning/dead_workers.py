@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Plan around the dead workers that the user accepts, and refuse other hosts that are down."""
+"""Leave out the dead workers listed in k8n_accept_dead, and refuse the plan if other hosts are down."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def left_out(steps: Sequence[Step], dead: Sequence[str]) -> tuple[list[Step], li
         )
         for step in blocked
     ]
-    # The other steps rely on a change of the control plane or of etcd that precedes them.
+    # If a blocked step changes the control plane or etcd, drop the other steps too, because they rely on that change.
     if any(step.control_plane or step.members for step in blocked):
         return [], refused
     effect = f"Left out, and not verified afterwards: {some(dead)}."
@@ -69,7 +69,7 @@ def unhealthy_hosts(
     named: Collection[str],
     steps: Sequence[Step],
 ) -> Iterator[Refusal]:
-    """Yield a refusal for each host that is not Ready or could not be probed. `named` is the value of the option."""
+    """Yield a refusal for each host that is not Ready or could not be probed. `named` is k8n_accept_dead."""
     workers = down(cluster, lost)
     accept = playbook(
         "plan", "-e", f"{DEAD}={','.join(workers)}", purpose="To continue without dead workers"

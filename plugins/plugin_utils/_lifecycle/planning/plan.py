@@ -48,7 +48,7 @@ def make(
     groups, in order. `changed` comes from changes.py. `accepted` is the value of k8n_accept_dead.
     """
     dead = [host for host in dead_workers.down(cluster, lost) if host in accepted]
-    # A dead worker may still respond over SSH, but no step is planned for it.
+    # Drop the probe results of dead workers, which may still respond over SSH, so that no step is planned for them.
     found = {host: each for host, each in cluster.found.items() if host not in dead}
     cluster = replace(cluster, found=found) if dead else cluster
     etcd = cluster.etcd_state.quorum_summary
@@ -59,7 +59,7 @@ def make(
     if not refused and (step := next(filter(None, urgent), None)):
         return Plan(tuple(dead_workers.left_out([step], dead)[0]), (), etcd, made_from)
     if cluster.nodes is None:
-        # Expired certificates may be the cause.
+        # No API server listed the nodes. Also report expired certificates, which may be the cause.
         refused += [NO_NODES, *renewals.blocking(cluster, ())]
     if refused:
         return Plan((), tuple(refused), etcd, made_from)
@@ -91,7 +91,7 @@ def _reconcile(
     if any(step.needs_valid_certificates for step in steps):
         refused += renewals.blocking(cluster, new)
     if refused:
-        # After each step, verify requires the whole cluster to be healthy, so no step can run.
+        # After each step, verify runs, and it would fail while any of these problems remains. So drop all steps.
         steps = []
     refused += (each for each in planned if not isinstance(each, Step))
     return steps, [*refused, *waiting, *renewals.manual(cluster, new), *context.changed.refused]

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Build a plan from the view of a cluster. Nothing is written to disk."""
+"""Build a plan from a View, the collected state of the inventory and cluster. Nothing is written to disk."""
 
 from __future__ import annotations
 
@@ -50,7 +50,8 @@ class Proposal(NamedTuple):
     findings: health.Health
     optional_step: Step | None
     overwritten: Sequence[str]
-    # Refusals that apply would raise. The plan stays valid, because the user can still pass a confirmation to apply.
+    # Refusals that would stop apply unless the user passes it a confirmation. They are shown, but the plan keeps its
+    # steps.
     foreseen: Sequence[Refusal]
 
 
@@ -61,7 +62,8 @@ def propose(view: View) -> Proposal:
     if step := _rollback(made, view):
         return Proposal(made._replace(steps=(step,), refused=()), view, findings, None, (), ())
     if diagnosis.blocks:
-        # Report only the diagnosis: the fixes of the other findings assume installed hosts.
+        # Hosts or data are lost. Report only that diagnosis, because the fixes for the other findings assume installed
+        # hosts.
         findings = health.Health([(CLUSTER, problem) for problem in view.situation.problems])
         if view.is_upgrading:
             made = made._replace(steps=tuple(replace(step, verifies=False) for step in made.steps))
@@ -70,7 +72,7 @@ def propose(view: View) -> Proposal:
     optional = repair.step(view.drifted) if findings.drift and not is_busy else None
     foreseen = [*runtimes.foreseen(made.steps, view.runtimes, view.given.confirmed)]
     if any(step.configures_cluster or step.playbook == "scale" for step in made.steps):
-        # The preflight run of these steps would fail on invalid settings.
+        # These steps begin with preflight, which would fail on the invalid settings, so show those now.
         foreseen += (
             (each["message"], fix_of(each)) for each in view.invalid if each["severity"] == "block"
         )
@@ -136,7 +138,7 @@ def _with_settings(made: model.Plan, view: View) -> model.Plan:
     steps, names = made.steps, [*settings.changed.reached]
     if settings.history:
         steps = disruption.described(steps, settings.history, names, view.cluster)
-    # Follow-up actions need all hosts, so an upgrade that skips dead hosts postpones them.
+    # Follow-up actions, such as restarts, need all hosts, so omit them from an upgrade that skips dead workers.
     if not (view.release and view.given.dead):
         steps = view.effects.attach(steps, names)
     if any(
@@ -173,8 +175,8 @@ def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
         edits = manual_edits.find(
             history, view.files, made.steps, versions.get("kubernetes", ""), view.observed
         )
-    # Refuse edits only if they are certain: another Kubespray release or an etcd membership change can also explain the
-    # differences.
+    # Refuse because of manual edits only if no other cause is possible. A different Kubespray release or a change of
+    # etcd members would also make files differ from the templates.
     if versions.get("kubespray") == view.wanted.kubespray and not any(
         step.members for step in made.steps
     ):
@@ -185,9 +187,10 @@ def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
 
 
 def _at_start(step: Step, view: View) -> Iterator[Refusal]:
-    """Yield a refusal if the first step would regenerate a CA or key of the existing cluster.
+    """Yield a refusal if the plan's first step would regenerate a CA or key of the existing cluster.
 
-    Membership changes and recoveries are exempt: they distribute the keys before the guard inspects the hosts again.
+    Steps that change etcd or control plane hosts, and recoveries, are exempt, because they copy the existing keys to
+    the hosts first.
     """
     hosts = view.situation.hosts
     if step.configures_cluster and not (

@@ -136,7 +136,7 @@ class Review:
             *guard.confirmations(settings.risks, proposal.view.given.confirmed),
         ]
         if (now := proposal.view.situation).fix:
-            # Omit the fix if the plan itself shows it, as a step or as a refusal.
+            # Print the diagnosis without its fix if the plan shows that fix below, as a step or as a refusal.
             planned = now.diagnosis.blocks or made.steps
             self.say(f"\nDIAGNOSIS: {now.message}" if planned else f"\n{now.text}")
         times = run.times(proposal.view.folder)
@@ -154,14 +154,15 @@ def _is_agreed_rollback(made: model.Plan, view: View) -> bool:
 
 
 def _settle(folder: Path, findings: Health, is_recorded: bool) -> None:
-    """Mark interrupted operations as finished, because the cluster is healthy and matches the inventory.
+    """Clear the unfinished runs from operation.json, since the cluster is healthy and matches the inventory.
 
-    Only an unfinished maintenance can still need resuming.
+    A maintenance is the exception: it stays unfinished if it still has hosts to do.
     """
-    # Without a record, there is no evidence that the first deployment completed.
+    # Clear an interrupted `up` only if deployed.json exists. Without it, nothing shows that the first deployment
+    # completed.
     finished = [operation.APPLY, operation.RESTORE, *([operation.UP] if is_recorded else [])]
     cordoned = {host for host, problem in findings.warnings if problem["id"] == "node_cordoned"}
-    # A damaged progress file is left for maintain to report.
+    # Ignore a damaged maintenance progress file here. The maintain playbook reports it.
     with suppress(StateError):
         roll = progress.STATE.read(folder)
         if not roll or progress.is_obsolete(

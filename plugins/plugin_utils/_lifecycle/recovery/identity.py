@@ -7,9 +7,9 @@
 
 """Detect CAs, keys and etcd data that Kubespray would recreate while hosts still belong to the existing cluster.
 
-Kubespray decides from the files on the first host of a group: make-ssl-etcd.sh looks for ca-key.pem, and kubeadm init
-for each key. encrypt-at-rest.yml looks for secrets_encryption.yaml on the hosts of the run. Tokens and leaf
-certificates are safe to renew.
+Kubespray creates them anew if it does not find them on the first host of a group: make-ssl-etcd.sh looks for ca-key.pem
+there, and kubeadm init for each of its keys. encrypt-at-rest.yml looks for secrets_encryption.yaml on the hosts of the
+run. Tokens and leaf certificates are not checked, because they are safe to renew.
 """
 
 from __future__ import annotations

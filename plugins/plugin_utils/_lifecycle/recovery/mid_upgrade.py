@@ -25,10 +25,15 @@ class Remaining(NamedTuple):
     members: Collection[str | None]
 
     def pins(self, has_server: bool, reconfigures_members: bool) -> dict[str, str]:
-        """Return the Kubespray version variables for reinstalling the lost hosts.
+        """Return kube_version and etcd_version for reinstalling the lost hosts.
 
-        A worker's kubelet must not be newer than any API server, and kubeadm cannot join a newer control plane. A newer
-        etcd may not read an older leader's log, but no member with data can be downgraded.
+        Workers get the oldest API server's version, because a kubelet must not be newer than any API server. If a
+        control plane host is reinstalled (`has_server`), the newest is used, because kubeadm cannot join a newer
+        control plane.
+
+        etcd gets the oldest member's version, because a newer etcd may not read an older leader's log. If Kubespray
+        also runs on the remaining members (`reconfigures_members`), the newest is used, because a member with data
+        cannot be downgraded.
         """
         found = {
             "kube_version": _chosen(self.servers, has_server),

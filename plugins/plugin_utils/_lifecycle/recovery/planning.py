@@ -47,16 +47,17 @@ def first(made: Plan, view: View) -> Plan:
         return made._replace(steps=(found,), refused=())
     if found or diagnosis.blocks:
         return made._replace(steps=(), refused=(found or _without_step(now),))
-    # If all hosts are blank, the diagnosis also allows a new deployment.
+    # Refuse if hosts are lost, or a control plane or etcd host is down. This covers a cluster whose hosts are all
+    # blank, which the diagnosis does not block because it could be deployed anew.
     if diagnosis.lost or {*diagnosis.hosts(State.DOWN)} & {*now.hosts.core}:
         return made._replace(steps=(), refused=((now.message, now.fix), *made.refused))
     return made
 
 
 def _without_step(now: Situation) -> Refusal:
-    """Return the refusal for a diagnosis that no step can resolve.
+    """Return the refusal for lost hosts or data that no step can recover.
 
-    The diagnosis's own fix is to run plan, which would only lead back here.
+    The diagnosis's usual advice, to run plan, is replaced, because plan is what is running.
     """
     survivors = now.diagnosis.survivors
     if now.record and survivors:
@@ -122,14 +123,15 @@ def of_etcd(
     if record is None:
         return None
     if cluster.etcd_state.in_pods:
-        # The record lists the etcd group, but kubeadm-managed etcd runs on the control plane hosts.
+        # deployed.json lists the inventory's etcd group, but kubeadm-managed etcd runs on the control plane hosts, so
+        # use those.
         record = record._replace(etcd=record.control_plane)
     hosts = [member.name for member in record.etcd if member.name in cluster.etcd]
     parts = {host: cluster.etcd_reports.get(host) for host in hosts}
     if not hosts or not all(part and part.configured for part in parts.values()):
         return None
     etcd = cluster.etcd_state
-    # A learner counts as empty: it was interrupted while joining.
+    # An etcd learner counts as a member without data, because its join was interrupted.
     empty = [
         host
         for host in hosts

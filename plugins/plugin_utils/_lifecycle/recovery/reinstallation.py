@@ -38,12 +38,15 @@ from .mid_upgrade import Remaining
 
 # The tags of the roles that precede etcd in cluster.yml.
 BASE = "bootstrap_os,preinstall,container-engine,download"
-# Nodes may only become Ready once the network plugin is installed.
+# Keeps Kubespray from waiting for control plane nodes to be Ready, which they may become only once the network plugin
+# is installed.
 NO_WAIT = extra_vars(control_plane_node_become_ready_tries=0)
 IN_RECOVERY = extra_vars(**{RECOVERING: True})
-# The runtime pulls an image far faster than the download role, which is needed only to distribute images as files.
+# The value for download_container: use Kubespray's download role for images only if they are distributed as files.
+# Otherwise the container runtime pulls them, which is far faster.
 _IMAGES = "{{ download_run_once | bool or download_force_cache | bool }}"
-# New certificates would restart the remaining members. A new member may need a restart by systemd.
+# The arguments for every Kubespray run of a reinstallation. Keep the etcd certificates, because new ones would restart
+# the remaining members. Retry longer, because a new member may start only after systemd restarts it.
 _NARROW = [
     *NO_WAIT,
     *extra_vars(force_etcd_cert_refresh=False, etcd_retries=20, download_container=_IMAGES),
@@ -64,10 +67,11 @@ class Reinstallation(NamedTuple):
     joining: Sequence[str]
     stale: Sequence[str]
     has_quorum: bool
-    # Whether etcd's member list can be completed beforehand, so that Kubespray need not run on the survivors.
+    # True if the lost member can be re-added to etcd's member list beforehand, so that Kubespray need not run on the
+    # surviving members.
     readmit: bool
     by_kubeadm: bool
-    # During an upgrade, the versions that fit the remaining hosts.
+    # During an upgrade, kube_version and etcd_version to install, chosen to be compatible with the remaining hosts.
     pins: Mapping[str, str] = {}
 
     @classmethod
@@ -89,7 +93,8 @@ class Reinstallation(NamedTuple):
             [*found.control_plane],
             survivors,
             joining,
-            # With kubeadm-managed etcd, the next plan rejoins these members.
+            # `stale` stays empty with kubeadm-managed etcd, because the next plan has a step that rejoins those
+            # members.
             [] if found.by_kubeadm else found.having("etcd", joining),
             has_quorum,
             len(joining) == 1 < len(survivors)
@@ -176,7 +181,8 @@ class Reinstallation(NamedTuple):
         others = [host for host in self.hosts if host != first]
         yield FACTS
         if self._runs_on_survivors:
-            # Kubespray adds members only in a run on all of them.
+            # Include the surviving members in the etcd run, because Kubespray adds a member only if it runs on all of
+            # them.
             yield [*kubespray(*self.joining), "--tags", BASE]
             yield [*kubespray(*self.survivors, *self.joining), "--tags", "download,facts,etcd"]
         elif rest := [host for host in self.stale if host not in self.hosts]:

@@ -73,7 +73,8 @@ def find(live: Mapping[str, Any], values: Values) -> Iterator[Risk]:
         else values.get(_EXTRA)
     )
     if not isinstance(extra, Mapping):
-        # If the whole mapping needs facts, assume that it sets every flag, except encryption: that is too dangerous.
+        # If the extra arguments cannot be evaluated without facts, assume that they keep every flag. Do not assume that
+        # for encryption, where a wrong guess would make Secrets unreadable.
         extra = {name: None for name in FLAGS if raw and name != _ENCRYPTION}
     patches = str(values.get("kubeadm_patches") or values.raw("kubeadm_patches"))
     flags = {name: live["flags"][name] for name in FLAGS if f"--{name}=" not in patches}
@@ -149,7 +150,8 @@ def _loses(flag: str, live: Sequence[str], wanted: str) -> bool:
     was = items(",".join(live if flag == "service-account-issuer" else live[-1:]))
     default = {"etcd-prefix": {"/registry"}, "oidc-username-claim": {"sub"}}.get(flag, set())
     was, now = was or default, items(wanted) or default
-    # Any change of a prefix is a loss: even adding one renames users and groups.
+    # For a *-prefix flag, any change counts: even adding a prefix renames users and groups. For other flags, only a
+    # removed value does.
     return was != now if flag.endswith("-prefix") else not was <= now
 
 
@@ -174,8 +176,8 @@ def _encryption(live: Mapping[str, Any], values: Values) -> Iterator[Risk]:
             f"the new value is {algorithm}, but the live API server uses {some(live['providers'])}",
             UNREADABLE,
         )
-    # Encrypted values include their key's name. After a manual rotation, Kubespray keeps only the first key and renames
-    # it.
+    # Each encrypted value stores the name of its key. Kubespray keeps only the first key and names it "key", so values
+    # under any other name, as after a manual rotation, become unreadable.
     if {*live["key_names"]} - {"key"}:
         yield Risk(
             "kube_encrypt_token",

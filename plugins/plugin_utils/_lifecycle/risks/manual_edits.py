@@ -36,7 +36,7 @@ from ..options import CONFIRM
 from ..step import Step
 
 NAME = "manual_edits"
-# Maximum number of host groups. Hosts with identical variables or identical edits form one group.
+# The maximum number of groups of hosts to compare or list. Hosts with identical variables or edits form one group.
 _MAX_GROUPS = 8
 _MAX_LISTED = 30
 _ADDONS = "the add-ons"
@@ -150,7 +150,8 @@ class _Found:
             if _is_run(steps, host, tasks[each.path], each.is_flag)
         ):
             self._alike.setdefault(edits, (templates, []))[1].append(host)
-        # A missing entry is not a certain edit: it may be a setting that was never applied.
+        # Count the host as certainly edited only for an entry with a value. A missing entry may just be a setting that
+        # was never applied.
         if any(each.value and not tasks[each.path].reads(hidden) for each in edits):
             self.certain.append(host)
 

@@ -33,7 +33,7 @@ _LOSES = {
 }
 # Packages that Kubespray replaces with its own. Their data is kept.
 _REPLACED = ("runc", "containerd", "docker", "moby", "cri-o")
-# A runtime that does not respond counts as in use.
+# Prints the host's container runtimes and their state. A runtime that does not respond is reported as in use.
 _SCRIPT = """
 test -e "$only_if" || { echo inspected; exit; }
 test -e "$kubeconfig" && echo joined

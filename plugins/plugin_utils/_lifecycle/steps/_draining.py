@@ -35,14 +35,18 @@ class Draining(list[str]):
 
 
 def uncordon(hosts: Sequence[str]) -> Command:
-    """Return the command that uncordons the hosts. Kubespray neither drains nor uncordons a cordoned node."""
+    """Return the command that uncordons the hosts.
+
+    Kubespray would neither drain nor uncordon a node that an earlier attempt left cordoned.
+    """
     return [_UNCORDON, *extra_vars(_k8n_uncordon=hosts)]
 
 
 def cleanup(folder: Path) -> Iterator[Command]:
     """Yield the command that uncordons the nodes that a failed run left cordoned.
 
-    A plan saved by 0.3.0 records no nodes, so all are uncordoned: such a plan starts only if none is cordoned.
+    With a plan saved by 0.3.0, those nodes are not recorded, so all are uncordoned. That is safe, because such a plan
+    starts only if no node is cordoned.
     """
     if not (upgrade := operation.read(folder).upgrade):
         yield [_UNCORDON]
@@ -51,7 +55,10 @@ def cleanup(folder: Path) -> Iterator[Command]:
 
 
 def call(command: Command, execution: Execution) -> int:
-    """Run a command that does not drain. Record a successful uncordon, so that later cordons count as the user's."""
+    """Run a command that does not drain nodes, and return its exit status.
+
+    A successful uncordon is noted in operation.json, so that a later cordon is attributed to the user.
+    """
     if not (code := execution.call(command)) and command[0] == _UNCORDON:
         with operation.editing(execution.folder) as record:
             if record.upgrade:

@@ -52,7 +52,8 @@ class MembershipStep(Step):
 
     def _prepare(self, context: RunContext) -> Iterator[Command]:
         if not context.checked:
-            # Check new hosts before any member leaves. Preflight accepts only this change.
+            # Prepare and check the new hosts before any member leaves. k8n_planned makes preflight accept this
+            # membership change, and no other.
             groups = {ETCD: [*self.members], CONTROL_PLANE: [*self.heads]}
             yield [PREPARE]
             yield [PREFLIGHT, *extra_vars(k8n_planned=groups)]
@@ -64,7 +65,7 @@ class MembershipStep(Step):
         yield [KUBESPRAY, *extra_vars(**self.variables), *step_runs.skipped(self)]
         yield ["k8n.cluster.etcd_servers"]
         yield from step_runs.after_kubespray(self)
-        # Use adopt rather than verify, because the record still lists the previous members.
+        # Use adopt rather than verify, because deployed.json still lists the previous etcd members.
         yield from step_runs.check(self, context, playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN))
 
     def advice(self) -> str:

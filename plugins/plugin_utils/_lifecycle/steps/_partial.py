@@ -26,7 +26,8 @@ class PartialStep(Step):
 
     @property
     def needs_all_hosts(self) -> bool:
-        # A change of the control plane reconfigures the load balancer of every node.
+        # Adding or removing a control plane host also needs all hosts, because it changes every node's local load
+        # balancer.
         return self.configures_cluster or self.control_plane
 
     def _check(self, context: RunContext, playbook: str) -> Iterator[Command]:

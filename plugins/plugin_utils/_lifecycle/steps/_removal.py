@@ -75,10 +75,11 @@ class Removal(NodeStep):
             *step_runs.kubespray(self, *self.hosts),
             *(part for each in inventories for part in ("-i", each)),
         ]
-        # Update the nodes' load balancers. If the step does not verify, a full run follows and does that.
+        # Remove the host from the nodes' local load balancers. If `verifies` is false, a later step's full Kubespray
+        # run does that.
         if self.control_plane and self.verifies:
             yield [KUBESPRAY, "--tags", BALANCERS]
-        # Use adopt for a control plane host, because the record still lists it.
+        # Use adopt instead of verify after removing a control plane host, because deployed.json still lists it.
         yield from self._check(context, playbooks.ADOPT if self.control_plane else playbooks.VERIFY)
 
     def advice(self) -> str:
@@ -110,10 +111,11 @@ def candidates(context: PlanContext) -> Iterator[Candidate | Refusal]:
         for member in (cluster.etcd_state.members or {}).values()
         for address in hosts_of(member.urls)
     }
-    # Match by name too: a member's address in etcd may differ from both the node's and the recorded one.
+    # Also recognize etcd members by host name, because a member's address in etcd may differ from the node's address
+    # and from the one in deployed.json.
     written = {member.name for member in (record.etcd if record else ())}
     member_at |= {*cluster.etcd, *written}
-    # These hosts leave etcd before their nodes are removed.
+    # The members that an earlier step of this plan removes from etcd, so that their nodes may be removed too.
     free = {*change.leave, *written} - {*change.wanted} if change else set()
     for node in nodes:
         name = node.name

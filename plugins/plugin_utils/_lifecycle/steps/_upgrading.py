@@ -20,13 +20,17 @@ from ..playbooks import FACTS, IN_UPGRADE, PREFLIGHT, Command, extra_vars
 from ..step import OPTIONAL, Step
 from ..upgrades.node_roll import NodeRoll
 
-# By default, every Kubespray run regenerates etcd's certificates and restarts its members.
+# Kubespray variables for all upgrade runs. Without this one, each run would regenerate etcd's certificates and restart
+# its members.
 VARIABLES = {"force_etcd_cert_refresh": False}
 
 
 @dataclass(frozen=True)
 class Upgrading(Step):
-    """A step of an upgrade. `roll` holds the progress as NodeRoll fields; a change in it needs no new approval."""
+    """A step of an upgrade. `roll` holds the upgrade's progress, as the fields of a NodeRoll.
+
+    Progress is ignored when the step is compared with the saved plan, so resuming needs no new approval.
+    """
 
     roll: dict[str, Any] = field(default_factory=dict, metadata=OPTIONAL)
 
@@ -65,7 +69,8 @@ class Upgrading(Step):
             self.nodes.record(folder)
 
     def _kept_snapshot(self) -> Command:
-        # Keep all snapshots: each attempt takes one, and only the first has the data from before the upgrade.
+        # Disable snapshot rotation: each attempt takes a snapshot, and only the first has the data from before the
+        # upgrade.
         return [*step_runs.snapshot(self), *extra_vars(k8n_snapshots_kept=0), *self._alive]
 
     def advice(self) -> str:

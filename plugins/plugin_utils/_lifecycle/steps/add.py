@@ -75,7 +75,8 @@ class Add(NodeStep):
                 "separately.",
                 f"Take {some(new)} out of the inventory until {some(left)} has left, then plan again.",
             )
-        # Kubespray waits until the number of Ready control plane nodes equals the number in the inventory.
+        # Refuse this combination: Kubespray waits until the number of Ready control plane nodes equals the number in
+        # the inventory, which cannot happen while the departing one is Ready.
         if change and (stays := [name for name in left if name in alive]):
             yield (
                 f"{some(stays)} would leave the control plane while the etcd members change: these changes must be "

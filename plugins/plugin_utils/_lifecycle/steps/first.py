@@ -44,7 +44,7 @@ class First(Step):
         return CONTROL_PLANE_RUNS
 
     def finish(self, folder: Path) -> None:
-        """Record the remaining hosts first, so that the previous first host can be removed like any other."""
+        """Move the old first control plane host to the end in deployed.json, so that it can be removed normally."""
         if record := deployed.STATE.read(folder):
             order = sorted(record.control_plane, key=lambda member: member.name not in self.heads)
             deployed.STATE.write(folder, record._replace(control_plane=tuple(order)).text())

@@ -17,8 +17,8 @@ from ..step import Planned, Step
 from ._removal import Candidate, Removal, candidates
 from .remove import Remove
 
-# Kubespray variables for a dead host. It cannot be reset, and no kubelet confirms that its pods have terminated, for
-# which Kubespray would wait six minutes.
+# Kubespray variables for removing a dead host. Skip the reset, and shorten the drain: no kubelet confirms that the pods
+# have terminated, so Kubespray would wait six minutes.
 _DEAD = {"reset_nodes": False, "allow_ungraceful_removal": True, "drain_timeout": "30s"}
 _EFFECT = (
     "Its kubelet is not responding: the node is deleted from the cluster, and the host is not touched. Make sure "
@@ -39,7 +39,10 @@ class Forget(Removal):
 
     @classmethod
     def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
-        """Remove dead nodes before the full run of an etcd change, whose verify would wait for their pods."""
+        """Move the removal of dead nodes before the step that reconfigures all hosts for new etcd members.
+
+        That step ends with verify, which would otherwise wait for the dead nodes' pods.
+        """
         dead = [step for step in steps if isinstance(step, cls)]
         for number, whole in enumerate(steps):
             if whole.members and whole.is_whole_run:
@@ -51,9 +54,10 @@ class Forget(Removal):
         return steps
 
     def remainder_of(self, saved: Step) -> Step | None:
-        """Resume a saved Remove step for the same host, so that nothing keeps running there.
+        """If the saved plan has a Remove step for this host, resume that step, which also resets the host.
 
-        A host that was reset but not yet deleted looks dead.
+        An interrupted removal can make the host look dead, and only deleting its node could leave services running on
+        it.
         """
         if isinstance(saved, Remove) and self.hosts == saved.hosts:
             return replace(saved, dead=self.dead)

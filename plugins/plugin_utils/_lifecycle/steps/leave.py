@@ -29,7 +29,8 @@ class Leave(MembershipStep):
             return
         etcd = cluster.etcd_state
         count = len(etcd.members or ())
-        # Remove dead members first: they count towards quorum, so etcd tolerates fewer further failures.
+        # Remove dead members first: they raise the quorum without voting, so etcd tolerates fewer failures while they
+        # remain.
         for host in sorted(change.leave, key=lambda name: change.leave[name] in etcd.answering):
             count -= 1
             effects = [f"An etcd snapshot is taken first. {quorum_after(count)}"]

@@ -67,7 +67,8 @@ def _evicted(drain: Mapping[str, Any]) -> Iterator[str]:
         f"{evicted} evicted, then the host is reset: Kubernetes is removed and all iptables rules are flushed."
     )
     yield from drain.get("notes", ())
-    # Unlike after an upgrade, the host does not come back.
+    # Override the wording for pods with local volumes: in an upgrade they only wait for the host, but a removed host
+    # does not come back.
     bound = "cannot be rescheduled (local volumes on this host)"
     for key, text in {**LOSSES, "bound": bound}.items():
         if drain.get(key):

@@ -30,7 +30,7 @@ from ..playbooks import VERIFY, Command
 from ..step import Planned, Step
 from ._partial import PartialStep
 
-# Without this Kubespray variable, a run creates only the missing certificates.
+# Makes Kubespray renew all etcd certificates. Without it, a run creates only the missing ones.
 _REFRESH = {"force_etcd_cert_refresh": True}
 
 

@@ -19,7 +19,8 @@ from ..messages import SETTINGS_KEPT, WHOLE_RUN
 from ..playbooks import Command
 from ..step import Step
 
-# Files that Kubespray rewrites completely. It does not delete files, or remove names from certificates.
+# The files in which a Kubespray run repairs drift, because it rewrites them completely. It does not delete extra files,
+# or remove extra names from certificates.
 _REWRITTEN = {
     "kubelet-config.yaml", "kubelet.env", "config.toml", "haproxy.yml", "nginx-proxy.yml", "programs", *KUBEADM_PHASES,
 }  # fmt: skip
@@ -35,7 +36,7 @@ class Repair(Step):
     heading = "Repair drift on {}"
     resumes_by_host = True
     is_protected = True
-    # Drift may be why a node is not Ready.
+    # Allow this step on a node that is not Ready, because the drift may be the cause.
     needs_ready_hosts = False
 
     @classmethod

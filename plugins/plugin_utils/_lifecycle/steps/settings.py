@@ -55,7 +55,7 @@ _ROLLING = (
 # Prefixes of variables that cannot be changed host by host: API servers that disagree on them cannot read each other's
 _ONLY_CONTROL_PLANE = ("--tags", f"client,{_CONTROL_PLANE},{DOWNLOAD},{FACTS}")
 _WITHOUT_DRAINS = ("--skip-tags", "post-upgrade,pre-upgrade,system-upgrade")
-# Linux limits one argument to 128 KiB.
+# The maximum length of a --limit list, which is one argument: Linux limits an argument to 128 KiB.
 _MAX_LIMIT_BYTES = 100_000
 
 
@@ -78,8 +78,8 @@ class Settings(Step):
     def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
         """Append a step for the changed settings that no other step applies.
 
-        A full run applies all settings except those that need a control plane upgrade. to_record() follows the same
-        rule.
+        Another step's full Kubespray run applies all settings except those that need upgrade_cluster_setup.
+        changes.to_record() must follow the same rule.
         """
         changes, cluster = context.changed, context.cluster
         made, left = [*steps], dict(changes.reached)
@@ -109,7 +109,11 @@ class Settings(Step):
         return self.heading.format(", ".join(self.settings))
 
     def remainder_of(self, saved: Step) -> Step | None:
-        """Resume with the saved step's tags: an interrupted run with tags looks like drift, but they still suffice."""
+        """Return the step to run for the approved step `saved`, keeping the tags of that step.
+
+        An interrupted run with --tags leaves files that look like drift, for which a new plan would choose a full run.
+        The saved tags are still enough.
+        """
         saved = self._with_my_follow_ups(saved)
         interrupted = saved == replace(
             self,
@@ -145,13 +149,15 @@ class Settings(Step):
         else:
             if self.variables.get(UPGRADE_SETUP):
                 yield step_runs.snapshot(self)
-                # That role gathers slow facts, which only the container engine's tasks need.
+                # Skip the role validate-container-engine if possible: it gathers slow facts that only the container
+                # engine's tasks need.
                 if "container-engine" not in self.tags:
                     tags += ["--skip-tags", "validate-container-engine"]
             yield from step_runs.before_kubespray(self)
             yield self._split([KUBESPRAY, *tags, *given, *skipped], tags)
         yield from step_runs.after_kubespray(self)
-        # A run with tags is planned only if there is no drift, so the hosts' state can be attributed to Kubespray.
+        # AFTER_DEPLOY accepts the hosts' current files as Kubespray's work. That is safe, because a run with --tags is
+        # planned only if there is no drift.
         yield from step_runs.check(self, context, playbooks.VERIFY, *AFTER_DEPLOY, *given)
 
     def _split(self, command: Command, tags: Command) -> Command:
@@ -177,19 +183,21 @@ def _step(reached: Mapping[str, Reach], changes: Changes, cluster: Cluster) -> S
             is_narrow = not (
                 changes.full_run or changes.drifted or cluster.etcd_state.in_pods
             ) and all(reach.tags is not None for reach in reached.values())
-            # Add these tags because kubeadm renews admin.conf, and points kube-proxy at the first control plane host.
+            # kubeadm renews admin.conf and points kube-proxy at the first control plane host. The tags `client` and
+            # `kube-proxy` then update the kubeconfig and restore kube-proxy's address.
             return _at_once(
                 step, cluster, tags | {"client", FACTS, "kube-proxy"} if is_narrow else set()
             )
         step = replace(
             step, rolling=True, variables={**variables, UPGRADE_SETUP: False}, effects=(_ROLLING,)
         )
-        # Add kube-proxy, which kubeadm points at the first control plane host. The first run has done the downloads.
+        # These are the tags of the second run; the first has done the control plane and the downloads. Add kube-proxy,
+        # to undo kubeadm's pointing it at the first control plane host.
         tags = (tags - {_CONTROL_PLANE, DOWNLOAD}) | {FACTS, "kube-proxy"}
     if changes.full_run or any(reach.tags is None for reach in reached.values()):
         return replace(step, effects=(WHOLE_RUN, *step.effects))
     if changes.drifted:
-        # After a partial run, the remaining drift would be recorded as Kubespray's work.
+        # Plan a full run: after a run with --tags, verify would record the remaining drift as Kubespray's work.
         why = (
             f"A full Kubespray run is needed because of configuration drift on {some(changes.drifted)}. "
             "k8n.cluster.verify shows the details."

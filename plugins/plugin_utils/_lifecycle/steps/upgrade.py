@@ -26,15 +26,19 @@ from . import _draining
 from ._upgrading import VARIABLES, Upgrading
 from .upgrade_etcd import UpgradeEtcd
 
-# The controller manager exits while etcd is down, and has a new leader about 30 s after etcd is back. Without a pause,
-# Kubespray drains immediately, and nothing removes the evicted pods from their Services.
+# The Kubespray variable for a pause before each drain, set if the upgrade interrupts etcd. The controller manager exits
+# while etcd is down, and needs about 30 s to elect a leader afterwards. A drain during that time leaves the evicted
+# pods in their Services' endpoints.
 _PAUSE = "upgrade_node_pause_seconds"
 _KUBE_PROXY = [KUBESPRAY, "--tags", "facts,kube-proxy"]
-# The tag argument-guard selects a play of kubespray.yml.
+# The arguments for a run that only downloads, gathers facts, and tests the configured flags on the new binaries
+# (argument-guard, a play of kubespray.yml).
 _BEFORE_ANY_CHANGE = ["--tags", "argument-guard,download,facts"]
-# The tasks of a node's upgrade whose result is stored in etcd, so that a restore may have undone them.
+# The tags of the tasks that write to the Node object. They run again on already upgraded nodes, because an etcd restore
+# may have undone them.
 _ON_NODE_OBJECT = ("node-label", "node-taint")
-# upgrade_cluster.yml sets upgrade_cluster_setup itself, so the control plane's settings count as applied too.
+# The final adopt command. upgrade_cluster.yml sets upgrade_cluster_setup itself, so pass it here too, to record the
+# control plane's settings as applied.
 _ADOPT = [playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN, upgrade_cluster_setup=True)]
 
 
@@ -62,7 +66,8 @@ class Upgrade(Upgrading):
             effects.append(changes.also_applied(changed.reached))
         effects += (each["message"] for each in release.problems)
         loses = tuple(pod for host in roll.pending(drains) for pod in drains[host]["lost"])
-        # kubeadm points every kube-proxy at the first control plane host, and Kubespray reverts that only on workers.
+        # kubeadm points every kube-proxy at the first control plane host, and Kubespray reverts that only while
+        # upgrading workers. A cluster without workers needs an extra run for it.
         only_heads = len(there) == len(cluster.control_plane) > 1
         if only_heads:
             effects.append(
@@ -127,8 +132,8 @@ class Upgrade(Upgrading):
         if {*nodes.pending(nodes.workers)} <= {*nodes.prepared}:
             yield from self._facts()
         else:
-            # Download in one run for all hosts. The control plane's run rolls out DaemonSets to the workers, and the
-            # download role lists kube-proxy's image only if a control plane host takes part.
+            # Download on all hosts first, in one run. Upgrading the control plane already rolls out new DaemonSets to
+            # the workers, and Kubespray lists kube-proxy's image only in a run that includes a control plane host.
             downloads = [*step_runs.kubespray(self), *extra_vars(serial="100%")]
             yield from self._facts([*downloads, *_BEFORE_ANY_CHANGE])
         if hosts:
@@ -147,5 +152,5 @@ class Upgrade(Upgrading):
 
 
 def _local(groups: Mapping[str, Sequence[str]]) -> list[str]:
-    """The hosts that runners do not upgrade."""
+    """Return the hosts that are always upgraded from the control node, never by a remote runner."""
     return hosts_of(groups, ("kube_control_plane", "etcd", "calico_rr"))

@@ -30,7 +30,7 @@ class UpgradeEtcd(Upgrading):
         cluster, wanted = context.cluster, context.release.etcd
         runs = cluster.etcd_state.versions
         old = tuple(host for host in runs if versions.minor(runs[host]) < versions.minor(wanted))
-        # kubeadm upgrades the etcd that it manages itself, one control plane host at a time.
+        # Skip kubeadm-managed etcd, which kubeadm already upgrades one control plane host at a time.
         if old and losses(len(runs)) and not cluster.etcd_state.in_pods:
             effects = (
                 f"etcd {runs[old[0]]} to {wanted}. That cannot be undone: "
@@ -57,7 +57,10 @@ class UpgradeEtcd(Upgrading):
 
     @property
     def _preflight_has_facts(self) -> bool:
-        """Whether the preflight run also gathers the facts. It always runs, because this step is first in its plan."""
+        """Whether this step's preflight run also caches the facts of all hosts, so that no separate run is needed.
+
+        Preflight is never skipped, because this step is always the first of its plan.
+        """
         return bool(self.roll) and not self.nodes.dead
 
     def commands(self, context: RunContext) -> Iterator[Command]:
@@ -66,7 +69,7 @@ class UpgradeEtcd(Upgrading):
             *(() if self._preflight_has_facts else self._facts()),
             ["k8n.cluster.etcd_v2_off", *limit(*self.hosts)],
         )
-        # The next step checks the certificates and installs the container runtime.
+        # Skip the etcd certificates and the container runtime, which the following Upgrade step handles.
         skipped = ["--skip-tags", "container-engine,etcd-secrets"] if self.roll else []
         yield from (
             [*step_runs.kubespray(self, host), "--tags", self.tags, *skipped] for host in self.hosts

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Track which nodes still need upgrading, from the upgrade record and the live cluster."""
+"""Track which nodes still need upgrading, from the progress in operation.json and the live cluster."""
 
 from __future__ import annotations
 
@@ -36,12 +36,14 @@ class NodeRoll(NamedTuple):
     done: Sequence[str] = ()
     # The hosts that Kubespray was upgrading when it was interrupted. They may be NotReady.
     active: Sequence[str] = ()
-    # `cordons` were cordoned by an earlier attempt, and `kept` by someone else since the upgrade began.
+    # Cordoned nodes: `cordons` by an earlier attempt of this upgrade, and `kept` by someone else. The latter stay
+    # cordoned.
     cordons: Sequence[str] = ()
     kept: Sequence[str] = ()
     # Workers that are down. The upgrade skips them, and stays unfinished.
     dead: Sequence[str] = ()
-    # See operation.Upgrade. On prepared hosts, `resume_tags` selects the remaining tasks.
+    # `prepared` hosts have finished Kubespray's plays before the first drain, and need only the tasks in `resume_tags`.
+    # `outdated` hosts do not run the target kubelet yet.
     prepared: Sequence[str] = ()
     outdated: Sequence[str] = ()
     resume_tags: Sequence[str] = ()
@@ -59,16 +61,18 @@ class NodeRoll(NamedTuple):
         )
 
     def after(self, earlier: operation.Upgrade, cluster: Cluster, kubernetes: str) -> NodeRoll:
-        """Return the roll with the progress of an `earlier` attempt.
+        """Return a copy with the progress of an `earlier` attempt.
 
-        A node is done only if it is recorded as done and also runs the new kubelet. Part of the control plane's
-        upgrade is stored in etcd, where a restore undoes it, so those objects must have the new version too.
+        A node is done only if it is recorded as done and also runs the new kubelet. A control plane host is done only
+        if kubeadm's objects in etcd have the new version too, because an etcd restore can undo that part of its
+        upgrade.
         """
         nodes, ours = cluster.node_of, earlier.cordons
         new = {host for host, node in nodes.items() if node.version.removeprefix("v") == kubernetes}
         same = {host for host in nodes if earlier.targets.get(host) == self.targets.get(host)}
         done = [host for host in earlier.done if host in new and host in same]
-        # Kubespray prepares all hosts of a run before it upgrades the first.
+        # Kubespray prepares all hosts of a run before it upgrades any. So if the last run upgraded one host, all of its
+        # hosts are prepared.
         last_run = {host for wave in earlier.waves for host in wave}
         has_drained = last_run & {*done, *new.intersection(earlier.outdated)}
         prepared = {*earlier.prepared, *(last_run if has_drained else ())}
@@ -84,10 +88,10 @@ class NodeRoll(NamedTuple):
         )
 
     def towards(self, cluster: Cluster, kubernetes: str, etcd: str) -> NodeRoll:
-        """Return the roll with the nodes that do not run the target version marked as outdated.
+        """Return a copy with the nodes that do not run the target version marked as outdated.
 
-        Hosts no longer count as prepared if etcd is not at its target version: a recovery during the upgrade may have
-        reinstalled the old one.
+        No host counts as prepared unless etcd is at its target version, because a recovery during the upgrade may have
+        reinstalled the old etcd.
         """
         has_etcd = cluster.etcd_state.in_pods or {*cluster.etcd_state.versions.values()} == {etcd}
         return self._replace(

@@ -148,7 +148,8 @@ def _host_changes(
     known = {member.name for member in record.hosts} or {*cluster.hosts}
     names = {node.name for node in there.values()}
     joins = [host for host in cluster.kubelets if host not in there or host not in known]
-    # Workers are not checked against the record: one that is no longer a node has already left.
+    # Take departing control plane and etcd hosts from deployed.json, but workers from the live nodes: a worker that is
+    # no longer a node has already left.
     holders = {member.name for member in (*record.control_plane, *record.etcd)}
     leaves = [name for name in holders if name not in cluster.hosts]
     leaves += [
@@ -235,9 +236,9 @@ def _dead(cluster: Cluster, lost: Mapping[str, Problem], roll: NodeRoll) -> Iter
 
 
 def _etcd_unreported(cluster: Cluster) -> Iterator[Refusal]:
-    """Refuse if a responding member did not report its version or v2 keys, because the plan would overlook it.
+    """Refuse if a live etcd member did not report its version or v2 keys, which the plan needs.
 
-    A busy member may respond to its peers but not to the probe on its own host.
+    That can happen if a busy member responds to its peers, but not to the probe on its own host.
     """
     etcd, runs = cluster.etcd_state, cluster.etcd_state.versions
     answering = [host for host, member in etcd.member_of.items() if member in etcd.answering]

@@ -113,7 +113,8 @@ def etcd_from(root: Path) -> tuple[str, ...]:
 def changes(old: Release, new: Release, given: Mapping[str, Any], directory: Path) -> Changes:
     """Compare two releases. `given` holds the variables from the command line and the inventory in `directory`."""
     gone = variable_names.removed(old.known.names, new.known)
-    # Ignore removed variables that only disable something. A variable set for some hosts only is found by its file.
+    # Keep the removed variables that the user sets, unless the value is empty or false. One that is missing from
+    # `given`, because only some hosts have it, counts if a file sets it.
     here = [
         each
         for each in _placed(gone, directory)
@@ -162,7 +163,7 @@ def _defaults(old: Release, new: Release, plugin: str) -> Iterator[tuple[str, tu
         if name.startswith(others) or _CONTENT.search(name):
             continue
         if secrets.in_name(f"{name} {before} {after}"):
-            # Not evaluated: a lookup could write a new password.
+            # Do not evaluate a possible secret, because a lookup in it could generate a new password.
             yield name, (None, None)
         elif (was := old.values.get(name)) != (now := new.values.get(name)):
             yield name, (was, now)

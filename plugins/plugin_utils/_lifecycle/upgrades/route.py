@@ -46,7 +46,7 @@ def find(folder: Path, made_by: str, version: str, source: str, proxy: str) -> R
     """
     current = release.record((folder / release.HOME / release.CURRENT).resolve()) or {}
     installed = current.get("origin", {})
-    # The repository from which the controller role installed the current release.
+    # Default to the repository from which k8n.cluster.controller installed the current Kubespray.
     known = installed["place"] if installed.get("kind") in ("tag", "branch") else ""
     source = source or known or collection.SOURCE
     mistakes = [*_proxy.mistakes(proxy), *origin.source_mistakes(source)]
@@ -90,7 +90,8 @@ def _made_by(
             f"{MADE_BY}=v{found}."
         )
     else:
-        # After a manual upgrade, the recorded Kubernetes version is out of date.
+        # If the user names a different Kubespray than deployed.json, as after a manual upgrade, the Kubernetes version
+        # in that file is out of date too.
         is_present = versions.get("kubespray", found) == found
         return f"v{found}", versions.get("kubernetes", "") if is_present else ""
     return "", ""

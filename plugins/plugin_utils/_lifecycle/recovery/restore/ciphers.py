@@ -40,8 +40,8 @@ def _plaintext(provider: str, key: bytes, data: bytes) -> bytes:
         return Cipher(algorithms.AES(key), modes.CBC(data[:16])).decryptor().update(data[16:])
     if provider == "aesgcm":
         return Cipher(algorithms.AES(key), modes.GCM(data[:12])).decryptor().update(data[12:])
-    # secretbox uses XSalsa20, which none of Kubespray's requirements implements. The first 32 bytes of the key stream
-    # are the key of the authentication tag.
+    # secretbox uses XSalsa20, which no installed library provides, so decrypt the first four bytes by hand. They use
+    # bytes 32 to 35 of the key stream, because the first 32 are the key for the authentication tag.
     mixed = _rounds(_state(struct.unpack("<8I", key), data[:16]))
     state = _state([mixed[each] for each in (0, 5, 10, 15, 6, 7, 8, 9)], data[16:24] + bytes(8))
     (word,) = struct.unpack("<I", data[40:44])

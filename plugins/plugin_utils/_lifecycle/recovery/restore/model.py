@@ -47,7 +47,7 @@ class Request(NamedTuple):
     settings: Mapping[str, object]
     # kube_encryption_algorithm, or None if kube_encrypt_secret_data is off.
     encryption: str | None
-    # The hosts that the diagnosis found blank or partly installed.
+    # The hosts that have no Kubernetes installation, or only part of one.
     lost: Sequence[str] = ()
     kubelets: Sequence[str] = ()
     record: Deployed | None = None
@@ -88,7 +88,7 @@ class Request(NamedTuple):
 
     @property
     def without_encryption_key(self) -> list[str]:
-        """The API servers that could not decrypt the snapshot."""
+        """The control plane hosts that lack an encryption key that the snapshot's data needs."""
         needed = {*self.snapshot.get("encryption_keys", ())}
         return [
             host
@@ -129,7 +129,10 @@ STATE = StateFile(
 
 
 def _explains(saved: Progress, request: Request) -> bool:
-    """Return whether the saved rebuild accounts for the installed control plane. If not, it is obsolete."""
+    """Return whether the saved, unfinished rebuild could have installed the control plane hosts that exist now.
+
+    If not, the saved progress is obsolete.
+    """
     if request.servers == [*request.control_plane]:
         return False
     if request.having("control_plane", request.control_plane[1:]):
@@ -146,7 +149,8 @@ def rebuild_progress(request: Request, saved: Progress | None) -> Progress | Non
     discards = request.replaces_data and ETCD_DATA in request.confirmed
     if progress and request.hosts.survivors and not (request.by_kubeadm or discards):
         resumes = "etcd" in progress.done and progress.snapshot == request.snapshot["sha256"]
-        # A member without the recovery marker is an old member that has come back.
+        # Resume only if every member has the k8n-recovering file that the rebuild writes. One without it is an old
+        # member that has come back with its own data.
         marked = request.having("recovering", request.members) == [*request.members]
         return progress if resumes and marked else None
     return progress
@@ -172,7 +176,7 @@ def _progress(request: Request, saved: Progress | None) -> Progress | None:
     if not request.is_blank:
         return saved if saved and _explains(saved, request) else None
     fresh = Progress(request.snapshot["sha256"], ())
-    # Start over if a host has no keys: it was reinstalled after the progress was saved.
+    # Start over if any host has no keys, because it must have been reinstalled after the progress was saved.
     hosts = [*request.control_plane, *request.members]
     valid = saved and saved.snapshot == fresh.snapshot and "first" not in saved.done
     return saved if valid and request.having("fingerprints", hosts) == hosts else fresh

@@ -92,7 +92,8 @@ def of(request: Request, mode: Mode) -> list[Phase]:
 
 
 def in_place(request: Request) -> list[Phase]:
-    # If a rebuild with kubeadm was started on another control node, the kubelets are still stopped.
+    # Hosts with the k8n-recovering file belong to an unfinished rebuild, perhaps from another control node. With
+    # kubeadm-managed etcd, that left the kubelets stopped, so restart them.
     unfinished = request.having("recovering", request.hosts.core)
     finish = [on_hosts(restart=request.kubelets, finish=unfinished)] if unfinished else []
     return [
@@ -104,11 +105,12 @@ def in_place(request: Request) -> list[Phase]:
 def _verify(
     request: Request, installed: Sequence[str], *before: Command, fetch: bool = False
 ) -> Phase:
-    # AFTER_STEP records all hosts, so omit it if an unfinished apply may have left some partly installed.
+    # With AFTER_STEP, verify records every inventory host as deployed. Omit it if some host is neither recorded nor
+    # just installed, because an unfinished apply may have left that host partly installed.
     recorded = [each.name for each in request.record.hosts] if request.record else request.probes
     as_step = AFTER_STEP if installed and {*request.probes} <= {*recorded, *installed} else []
     kubeconfig = _FETCH if fetch else []
-    # Pods that crashed during the outage restart after a back-off of up to five minutes.
+    # Let verify wait six minutes, because pods that crashed during the outage restart after a back-off of up to five.
     patience = extra_vars(_k8n_settle_seconds=360)
     return _phase(
         "verify", "Verify the cluster", [*before, [VERIFY, *as_step, *patience, *kubeconfig]]
@@ -152,7 +154,8 @@ def _keep_data(request: Request) -> list[Phase]:
             for host in work.hosts
             if host in request.kubelets and host not in request.control_plane
         ]
-        # Do not seed from the snapshot: kubeadm would treat a ca.crt without its key as an external CA.
+        # Do not copy the snapshot's certificates to the hosts: kubeadm would treat a ca.crt without its key as an
+        # external CA.
         plays.update(seed=[], stop=workers, unjoin=workers)
         new_ca = extra_vars(_k8n_replaces=[identity.KUBERNETES_CA])
         install = [*work.install(*new_ca), on_hosts(refresh=workers), [SNAPSHOT]]
@@ -211,7 +214,8 @@ def rebuild(request: Request) -> list[Phase]:
     def own(**parts: Sequence[str]) -> Command:
         return on_hosts(snapshot=request.snapshot["source"], **parts)
 
-    # Seed the keys again: kubeadm reset, which is the fix for an interrupted kubeadm init, deletes them.
+    # Copy the snapshot's keys to the first host again. If kubeadm init was interrupted, the fix is kubeadm reset, which
+    # deletes them.
     start = _phase(
         "first",
         f"Start the control plane on {first}",

@@ -58,7 +58,8 @@ def find(request: Request, rebuild: Progress | None) -> Iterator[Refusal]:
     if chosen in (Mode.IN_PLACE, Mode.KEYS):
         yield from _in_place(request)
     if chosen is Mode.KEYS:
-        # Encryption is enabled, and its configuration is one of the missing files.
+        # If an API server's encryption configuration is among the missing files, check that the snapshot's key can
+        # decrypt the data in etcd.
         if any(request.probes[host].get("encryption_keys") == [] for host in request.servers):
             yield from survivors.unreadable(request)
         return

@@ -40,9 +40,9 @@ _NEWER = "Use a newer snapshot if you have one; copies are below /var/backups/k8
 
 
 def version(request: Request) -> str:
-    """Return the cluster's Kubernetes version, from etcd's data and the kubelets.
+    """Return the cluster's Kubernetes version: the newer of the versions in etcd's data and of the kubelets.
 
-    After a restore of older data, only the kubelets show the current version.
+    The kubelets are needed because after a restore of older data, etcd shows an outdated version.
     """
     found = request.hosts.found
 
@@ -95,11 +95,11 @@ def other_version(request: Request) -> Iterator[Refusal]:
 def update_record(request: Request, directory: Path) -> None:
     """Update the state files to the running Kubernetes version. Raises StateError.
 
-    Otherwise, an inventory directory from before an upgrade would make the checks require the old release.
+    The inventory directory may be a copy from before an upgrade, and the checks would then require the old version.
     """
     record, running = request.record, version(request)
     if upgrading(request):
-        # Record the upgrade again: the control node that had this record may have been lost too.
+        # Mark the upgrade as unfinished in operation.json, in case the original file was lost with the control node.
         with operation.editing(directory) as operations:
             operations.upgrade = operations.upgrade or operation.Upgrade(
                 waves=[[*request.control_plane]]
@@ -116,7 +116,7 @@ def unreadable(request: Request) -> Iterator[Refusal]:
         for host in hosts.survivors
         if (each := hosts.found[host]) and each.encrypted_sample
     ]
-    # A KMS keeps its keys outside the cluster.
+    # Skip values encrypted by a KMS, whose keys are outside the cluster and cannot be tested.
     samples = [each for each in samples if each["provider"] != "kms"]
     if not samples or identity.UNREADABLE_DATA in request.confirmed:
         return

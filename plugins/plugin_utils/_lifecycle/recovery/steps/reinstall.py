@@ -59,9 +59,10 @@ class Reinstall(Step):
         return self.hosts
 
     def remainder_of(self, saved: Step) -> Step | None:
-        """Return this step if the saved one approves it, or None.
+        """Return this step if the approved step `saved` covers it, otherwise None.
 
-        The remaining work may differ after an interruption, but additional hosts or a loss of quorum need a new review.
+        The remaining work may differ after an interruption, but additional hosts or a loss of quorum need a new
+        approval.
         """
         if not isinstance(saved, Reinstall) or {*self.hosts} - {*saved.hosts}:
             return None

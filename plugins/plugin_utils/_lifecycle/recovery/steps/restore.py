@@ -81,9 +81,10 @@ class Restore(Step):
 
 
 def _may_have_data(cluster: Cluster, record: Deployed) -> Iterator[str]:
-    """Yield the recorded or listed etcd hosts that are not known to be without data.
+    """Yield the deployed or listed etcd hosts that may still hold etcd data.
 
-    This includes members removed only from the etcd group, and hosts that may have joined but are not recorded yet.
+    This includes members that are still in the inventory but not in the etcd group, and hosts that may have joined etcd
+    but are not in deployed.json yet.
     """
     written = {member.name for member in record.etcd}
     for host in cluster.hosts:
