@@ -52,7 +52,6 @@ _ROLLING = (
     "Before that run, and after an etcd snapshot, upgrade_cluster.yml restarts the control plane one host at a time, "
     "without draining nodes. The other API servers stay available. kube-proxy restarts afterwards."
 )
-# Prefixes of variables that cannot be changed host by host: API servers that disagree on them cannot read each other's
 _ONLY_CONTROL_PLANE = ("--tags", f"client,{_CONTROL_PLANE},{DOWNLOAD},{FACTS}")
 _WITHOUT_DRAINS = ("--skip-tags", "post-upgrade,pre-upgrade,system-upgrade")
 # The maximum length of a --limit list, which is one argument: Linux limits an argument to 128 KiB.
