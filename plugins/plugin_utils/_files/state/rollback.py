@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The record of a change that apply has begun and not finished. Functions raise StateError."""
+"""Track in .k8n/rollback.json a settings change that apply has not finished. Functions raise StateError."""
 
 from __future__ import annotations
 
@@ -18,27 +18,27 @@ from typing import Any
 
 from .store import DIRECTORY, StateFile, deleting
 
-# KEPT: the change has failed, and the user has turned off the rollback.
+# The states of a change. KEPT means that it failed and was left in place, because k8n_rollback is false.
 CHANGING, KEPT, ROLLING_BACK = STATES = "changing", "kept", "rolling back"
 
 
 @dataclass
 class Change:
-    """A change for which the hosts have saved copies. `name` is the name of their directory."""
+    """A settings change that can be rolled back. `name` names the directory with each host's backup copies."""
 
     name: str = ""
     state: str = CHANGING
-    # The digest of the inventory and the settings that it was planned for.
+    # The digest of the inventory and settings from which the change was planned.
     digest: str = ""
-    # The plan's lines about the changed variables, and their names.
+    # `settings` has the plan's output lines about the changed variables, and `names` the variables' names.
     settings: list[str] = field(default_factory=list)
     names: list[str] = field(default_factory=list)
-    # The hosts on which something may have changed, in that order, and those among them that were drained.
+    # `touched` has the hosts that may have changed, in the order of the changes. `drained` has those that were drained.
     touched: list[str] = field(default_factory=list)
     drained: list[str] = field(default_factory=list)
-    # The control plane hosts that have saved the API objects.
+    # The control plane hosts that hold a backup of the affected API objects.
     with_objects: list[str] = field(default_factory=list)
-    # The blocking findings from before the change, as "PLACE ID".
+    # The blocking health findings that existed before the change, as "HOST CHECK_ID". They do not cause a rollback.
     known: list[str] = field(default_factory=list)
     # Lines that explain the failure.
     cause: list[str] = field(default_factory=list)
@@ -46,7 +46,10 @@ class Change:
 
 @dataclass
 class Record:
-    """`attempted` has the variables that a step without a rollback may have applied in part."""
+    """The content of rollback.json.
+
+    `attempted` has the variables that a step that cannot be rolled back may have applied in part.
+    """
 
     attempted: list[str] = field(default_factory=list)
     change: Change | None = None
@@ -81,7 +84,7 @@ def read(directory: Path) -> Record:
 
 @contextmanager
 def editing(directory: Path) -> Iterator[Record]:
-    """Yield the record, then store it. An empty record leaves no file."""
+    """Yield the content of rollback.json for editing, then save it. If it is empty, delete the file."""
     record = read(directory)
     yield record
     if record != Record():
@@ -91,6 +94,6 @@ def editing(directory: Path) -> Iterator[Record]:
 
 
 def clear(directory: Path) -> None:
-    """Forget the change, because the state files now describe the cluster."""
+    """Forget the unfinished change. Call this once the other state files describe the cluster again."""
     with editing(directory) as record:
         record.attempted, record.change = [], None
