@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A process that stops a child run of apply as soon as a component of its host is in a crash loop.
+"""A background process that stops one of apply's ansible-playbook runs if a Kubernetes component crash-loops.
 
-Kubespray would wait for that component for up to ten minutes.
+Kubespray would otherwise wait for that component for up to ten minutes.
 """
 
 from __future__ import annotations
@@ -24,17 +24,21 @@ from . import processes
 
 
 def start(has_failed: Callable[[], bool], cleanup: Callable[[], None]) -> None:
-    """Call `has_failed` while this run lives. It should block for some seconds, and must report the failure itself."""
+    """Start a process that polls `has_failed`, and terminates this Ansible run once it returns True.
+
+    `has_failed` should block for some seconds, and must report the failure itself. `cleanup` is called at the end.
+    """
     main = processes.main_pid()
 
     def watch() -> int:
-        # The connection plugin must not send messages to a run that may be gone.
+        # Detach Display from Ansible's main process, which may exit before the connection plugin's last message.
         Display().set_queue(None)
         try:
             while processes.is_alive(main):
                 if has_failed():
                     processes.remove_run_directory_at_exit()
-                    # The supervisor then stops the run's other processes.
+                    # Signal only Ansible's main process. supervisor.py, which started it, then stops its other
+                    # processes.
                     with contextlib.suppress(ProcessLookupError):
                         os.kill(main, signal.SIGTERM)
                     break
