@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Everything that a run of Kubespray may write, read from the tasks that its tags select."""
+"""Predict the files, sysctls and API objects that a Kubespray run may write, so that they can be backed up."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ from . import outputs
 from .conditions import UNKNOWN, prepared
 from .rendering import Renderer, has_output
 
-# The options that name a file, by module.
+# Maps each Ansible module that writes a file to its options that name the file.
 _WRITERS = {
     **dict.fromkeys(("template", "copy", "file"), ("dest", "path")),
     **dict.fromkeys(("blockinfile", "lineinfile", "ini_file", "replace"), ("dest", "path")),
     "sysctl": ("sysctl_file",),
 }
-# Files that a role's commands write, so that no task names them.
+# By role: the files that its commands, such as kubeadm, write. No task option names them, so they are listed here.
 _BY_COMMANDS = {
     "kubernetes/control-plane": (
         "{{ kube_config_dir }}/*.conf",
@@ -52,7 +52,8 @@ _OF_KUBEADM = (
     "Deployment.apps/kube-system/coredns",
 )  # fmt: skip
 _CHANGE_KUBEADM = ("kubernetes/control-plane", "kubernetes/kubeadm", "win_nodes/kubernetes_patch")
-# Finds the workloads of a template that only the run can render.
+# Matches the kind and name of a DaemonSet, Deployment or ConfigMap in a template, even one that cannot be rendered
+# before the run.
 _WORKLOAD = re.compile(
     r"^kind: *(DaemonSet|Deployment|ConfigMap)\n(?:\w.*\n)*?metadata:\n(?:  .*\n)*?  name: *([a-z0-9.-]+)$",
     re.MULTILINE,
@@ -64,8 +65,9 @@ _NOT_RESTORED = ("CustomResourceDefinition", "Namespace/")
 
 
 class Writes(NamedTuple):
-    """`patterns` are globs, `sysctls` are paths below /proc/sys, and `objects` have the form KIND/NAMESPACE/NAME.
+    """The items that a Kubespray run may write.
 
+    `patterns` are file globs, `sysctls` are paths below /proc/sys, and `objects` have the form KIND/NAMESPACE/NAME.
     `node_keys` are the keys of node labels, and KEY:EFFECT of taints.
     """
 
@@ -76,7 +78,7 @@ class Writes(NamedTuple):
 
 
 def find(roles: Roles, hosts: Iterable[Values], tags: AbstractSet[str]) -> Writes:
-    """Return the union for hosts with these variables. Without tags, all tasks count. Raises KubesprayError."""
+    """Return what a run with `tags` (a full run if empty) may write on any of `hosts`. Raises KubesprayError."""
     tasks = [
         task
         for task in roles.playbook.tasks
@@ -123,7 +125,7 @@ def _of_host(roles: Roles, values: Values, tasks: Sequence[Task]) -> Iterator[tu
     for file in {file for task in running for file in task.templates}:
         for kind, name in _WORKLOAD.findall(roles.index.text(file)):
             yield "object", f"{kind}{'' if kind == 'ConfigMap' else '.apps'}/kube-system/{name}"
-    # A role whose tasks only gather facts changes nothing.
+    # Add the files and objects that each role's commands write. Skip a role if only its fact-gathering tasks run.
     for task in {
         each.role: each for each in running if not each.tags & {"facts", "always"}
     }.values():
@@ -144,7 +146,8 @@ def _files(task: Task, renderer: Renderer, tasks: Sequence[Task]) -> Iterator[st
         for template in filter(None, map(options.get, _WRITERS[module])):
             paths = renderer.each_item(task, template)
             yield from paths
-            # A fact chooses the file by operating system, so all of its choices count.
+            # The path is unknown because a set_fact task chooses it, typically by operating system. Yield every path
+            # that task could choose.
             if paths in ([], [UNKNOWN]):
                 names = words_of(str(template))
                 setters = (each.entry.get("set_fact") for each in tasks if each.facts & names)
@@ -153,7 +156,10 @@ def _files(task: Task, renderer: Renderer, tasks: Sequence[Task]) -> Iterator[st
 
 
 def _is_specific(pattern: str) -> bool:
-    """A whole directory may hold the user's files. Kubespray's own backups are of no use to a rollback."""
+    """Return whether to back up the files that a glob matches.
+
+    A whole directory is skipped, because it may hold the user's files, and so are Kubespray's own .old backups.
+    """
     return (
         pattern.startswith("/")
         and "*" not in pattern.split("/")[1]
