@@ -31,7 +31,7 @@ _MAX_TEXT = 1000
 
 
 def error(step: str, result: Mapping[str, Any]) -> str:
-    """Return why a step failed, or "" if it returned a valid result."""
+    """Return why the change_agent operation `step` failed, or "" if it returned a valid result."""
     if result.get("failed") or result.get("error"):
         reasons = (result.get(key) for key in ("error", "module_stderr", "msg"))
         reason = str(next(filter(None, reasons), "no reason was given")).strip()

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The child runs of a protected change: the request that they receive, and the reports that they leave."""
+"""Run the playbooks of a change that can be rolled back: pass each a request, and collect its reports."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ansible import constants as C
 
 from ..._files import private_file
 
-# The extra variable with the request. Its keys name the hosts of each play that runs.
+# The name of the extra variable that holds the request: a mapping whose keys select the plays to run and their hosts.
 REQUEST = "_k8n_change"
 BEGIN, GUARDED, ROLLBACK = (
     f"k8n.cluster.__internal.{name}" for name in ("begin_change", "guarded", "rollback")
@@ -28,7 +28,10 @@ BEGIN, GUARDED, ROLLBACK = (
 
 
 class Result(NamedTuple):
-    """`reports` are keyed by kind, then by host. A report about the whole cluster has the host ""."""
+    """A playbook run's exit status and reports.
+
+    `reports` are keyed by kind, then by host. A report about the whole cluster has the host "".
+    """
 
     code: int
     reports: Mapping[str, Mapping[str, Any]]

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a protected change needs to know from the inventory and from Kubespray's source."""
+"""Collect from the inventory and Kubespray's source what is needed to back up and roll back a change."""
 
 from __future__ import annotations
 
@@ -22,15 +22,19 @@ from ..._kubespray.settings.history import History
 from .. import options
 from ..run_view import RunView
 
-# Hosts with identical variables count as one. Paths rarely differ between more groups than this.
+# The maximum number of hosts for which written paths are predicted. Hosts with identical variables count as one, and
+# more would rarely add a path.
 _MAX_GROUPS = 8
 _OBJECT_ROLES = ("kubernetes-apps", "network_plugin")
-# A shorter string would also match harmless text.
+# The minimum length of a string to mask as a secret. A shorter one would also match harmless text.
 _SHORTEST_SECRET = 4
 
 
 def cluster(view: RunView, names: Sequence[str]) -> dict[str, Any]:
-    """Return the hosts by role, the user's option, and whether a setting also changes the cluster's objects."""
+    """Return the hosts by role, the value of k8n_rollback, and `is_coupled`.
+
+    `is_coupled` is true if an add-on or the network plugin reads one of the changed variables in `names`.
+    """
     roles = Roles(_history(view).root)
     core = [*view.control_plane, *host_roles.etcd_members(view.groups, view.hostvars)]
     variables = Settled(view.hostvars[view.control_plane[0]])
@@ -48,7 +52,7 @@ def cluster(view: RunView, names: Sequence[str]) -> dict[str, Any]:
 def to_save(
     view: RunView, tags: Sequence[str], follow_ups: Sequence[Mapping[str, Any]]
 ) -> dict[str, Sequence[str]]:
-    """Return the request of the step `save`: what Kubespray and the follow-up actions may change."""
+    """Return the files, sysctls and objects to back up: all that Kubespray and the follow-up actions may change."""
     history = _history(view)
     kinds = {
         tuple(view.hostvars[host]["group_names"]): host for host in reversed(view.hosts)
@@ -61,7 +65,7 @@ def to_save(
         return [each["target"] for each in follow_ups if each["action"] in actions]
 
     files = [each.partition("=")[0] for each in targets("file", "line")]
-    # Disabling a timer deletes its link.
+    # Also back up the symlink that enables each systemd unit, because disabling a timer deletes it.
     links = [f"/etc/systemd/system/*.wants/{each}" for each in targets("unit")]
     objects = filter(writes.is_restorable, targets("object", "recreate", "rollout"))
     keys = [each.partition("=")[2] for each in targets("label", "taint")]
@@ -74,7 +78,10 @@ def to_save(
 
 
 def secrets(view: RunView, names: Sequence[str], host: str) -> list[str] | None:
-    """Return the strings in the values that a plan hides, longest first; None if it hides no value."""
+    """Return the strings to mask in output, longest first, from the secret variables among `names`.
+
+    Return None if none of the variables is secret.
+    """
     history = _history(view)
     hidden = [name for name in names if history.is_hidden(name, host)]
     found = {each for name in hidden for each in _texts(history, name, host)}
@@ -83,7 +90,7 @@ def secrets(view: RunView, names: Sequence[str], host: str) -> list[str] | None:
 
 def _texts(history: History, name: str, host: str) -> Iterator[str]:
     values = history.values(host)
-    # A component may quote only one word of a value.
+    # Yield each word of a value too, because a component's error message may quote only one word.
     for text in (values.text(name) or "", *strings(values.get(name))):
         yield from (each for each in (text, *text.split()) if len(each) >= _SHORTEST_SECRET)
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Run a step so that a failure stops at one host and is undone: save, change in waves, check, roll back."""
+"""Run a plan step with rollback: back up the hosts, change them in waves, check each wave, and undo a failure."""
 
 from __future__ import annotations
 
@@ -25,13 +25,14 @@ from ..playbooks import CHECKS, DEPLOY, KUBESPRAY, PREPARE, SNAPSHOT, Command, I
 from ..step import Step
 from . import child, undo, waves, wording
 
-# Each is a process with a connection of its own. The checks after a wave still cover all of its hosts.
+# The maximum number of hosts to watch for crash loops during a run, since each needs its own process and connection.
+# The health checks after a wave still cover all of its hosts.
 _MAX_WATCHED = 10
 _SETTLE_SECONDS = 120
 
 
 class Trial:
-    """One protected step. The methods raise StateError."""
+    """Runs the commands of one step, and rolls them back on failure. The methods raise StateError."""
 
     def __init__(self, step: Step, execution: Execution, commands: Sequence[Command]) -> None:
         self._step, self._execution, self._commands = step, execution, commands
@@ -43,7 +44,10 @@ class Trial:
         self._checkpoints = [each for each in step.follow_ups if each["action"] == CHECKPOINT]
 
     def run(self, command: Command) -> int:
-        """Run one of the step's commands, and return its status. The first that changes a host saves all."""
+        """Run one of the step's commands, and return its exit status.
+
+        All hosts are backed up before the first command that can change one.
+        """
         if command[0] in (SNAPSHOT, PREPARE):
             return self._execution.call(command)
         if not self._change.name and (code := self._begin()):
@@ -55,7 +59,8 @@ class Trial:
         for number, hosts in enumerate(groups, 1):
             if groups[1:]:
                 self._execution.say(f"\nWAVE {number} of {len(groups)}: {some(hosts, 10)}")
-            # The unsplit run is the last wave, so that the result is the same as without waves.
+            # Run the original command, without --limit, as the last wave, so that the result is the same as without
+            # waves.
             if is_merged and number == len(groups):
                 return self._guarded(command, hosts)
             if code := self._guarded([*command.each_wave, *limit(*hosts)], hosts, is_wave=True):
@@ -63,13 +68,17 @@ class Trial:
         return self._guarded(command) if command.is_complete else 0
 
     def contain(self, failed: Command) -> str | None:
-        """Roll back after a failed command, and return the last screen. None leaves the failure to the caller."""
+        """Roll back after the command `failed`, and return the final message for the user.
+
+        Return None if no rollback is needed; the caller then reports the failure.
+        """
         change, folder = self._change, self._execution.folder
         if not change.name:
             return "This step has changed nothing. Fix the errors above, then run k8n.cluster.apply again."
         found = undo.new_findings(self._last, change.known)
         crashes = self._last.of("watch")
-        # The change is in place, and no worse than before. Its final check has failed for another reason.
+        # Do not roll back if only the snapshot failed, or if the health check ran and found nothing new: the change did
+        # not cause this failure.
         if failed[0] == SNAPSHOT or ("findings" in self._last.reports and not (found or crashes)):
             return None
         request = {**self._request(), "inspected": change.touched, "shown": self._to_show()}
@@ -101,7 +110,10 @@ class Trial:
         )
 
     def _begin(self) -> int:
-        """Check the hosts, save them, and record the change. An interrupted change keeps its first copies."""
+        """Check the cluster's health and back up the hosts. Return the exit status.
+
+        A resumed change keeps the backups from its first attempt.
+        """
         step, folder = self._step, self._execution.folder
         resumed = rollback.read(folder).change
         change = resumed or rollback.Change(
@@ -121,7 +133,8 @@ class Trial:
         }
         result = child.run(self._execution.call, [child.BEGIN], request)
         if result.code:
-            # The interrupted attempt may be why the hosts fail their checks, so it is rolled back.
+            # If this resumes an interrupted attempt, that attempt may be why the hosts fail their checks. Adopt it, so
+            # that contain() rolls it back.
             self._change = resumed or self._change
             return result.code
         self._cluster, self._change = result.of("survey").get("", {}), change
@@ -133,14 +146,15 @@ class Trial:
         return 0
 
     def _tags(self) -> set[str]:
-        """Return the tags of all runs of Kubespray, or none if one of them runs in full."""
+        """Return the tags of all the step's Kubespray runs, or an empty set if one of them is a full run."""
         runs = [each for each in self._commands if each[0] in (KUBESPRAY, DEPLOY)]
         if any("--tags" not in each for each in runs):
             return set()
         return {tag for each in runs for tag in each[each.index("--tags") + 1].split(",")}
 
     def _waves(self, command: InWaves) -> list[list[str]]:
-        # Kubespray's waits would fail on a host that only a later wave repairs.
+        # Do not use waves when repairing an unhealthy cluster: Kubespray would wait in vain for a host that only a
+        # later wave repairs.
         if self._change.known and not self._step.needs_ready_hosts:
             return []
         etcd = self._cluster.get("etcd", ()) if "--tags" not in command else ()
@@ -148,7 +162,10 @@ class Trial:
         return waves.split(command, servers, etcd, bool(self._checkpoints))
 
     def _guarded(self, command: Command, hosts: Sequence[str] = (), is_wave: bool = False) -> int:
-        """Run a command while its hosts are watched. After a wave, also activate the change and check it."""
+        """Run a command while watching its hosts for crash loops, and return non-zero on a new problem.
+
+        After a wave, also put the change into effect on its hosts and check their health.
+        """
         change, everyone = self._change, self._cluster.get("hosts", self._step.hosts)
         reached = hosts if is_wave else (*hosts, *(_limited(command) or everyone))
         self._wave = hosts
@@ -173,7 +190,8 @@ class Trial:
     def _after_wave(self, hosts: Sequence[str], may_drain: bool) -> dict[str, Any]:
         paths = [*self._checkpoints_of(hosts)] if may_drain else []
         known = self._change.known
-        # Such a setting carries traffic only once the cluster's objects have it too, which the final check tests.
+        # A setting that an add-on or the network plugin also reads works only once their API objects are updated too.
+        # So after a wave, check only that the hosts are stable, and leave the health checks for the end.
         is_coupled = self._cluster.get("is_coupled")
         return {
             "activated": hosts,
@@ -191,7 +209,7 @@ class Trial:
                 yield each["target"]
 
     def _to_show(self) -> list[str]:
-        """Return the first changed host, until its difference has been shown."""
+        """Return the first changed host, whose changed files are shown to the user, or [] once that is done."""
         return [] if self._is_shown else [*(self._wave or self._change.touched)][:1]
 
     def _request(self) -> dict[str, Any]:
@@ -210,7 +228,7 @@ def _limited(command: Command) -> list[str]:
 
 
 def _drains(command: Command) -> bool:
-    """Return whether the run configures the kubelet."""
+    """Return whether the command reconfigures the kubelet, so that its hosts may need a drain."""
     return "--tags" not in command or bool(
         {"kubelet", "node"} & {*command[command.index("--tags") + 1].split(",")}
     )

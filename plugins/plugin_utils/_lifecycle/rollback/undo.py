@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Roll back the recorded change, without Kubespray. Functions raise StateError."""
+"""Roll back the change in rollback.json from the hosts' backups, without Kubespray. Functions raise StateError."""
 
 from __future__ import annotations
 
@@ -24,14 +24,15 @@ from ..context import Execution
 from . import child, wording
 
 CLUSTER_HOSTS = "k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr"
-# verify replaces the drift baseline before it knows whether the cluster is healthy.
+# A copy of the drift baseline, restored after a rollback. verify overwrites the original before it knows whether the
+# cluster is healthy.
 _BASELINE = drift.FILE.with_name("hosts.before-change.json")
 
 CORRECT = Fix("Correct the cause or remove the setting.", [playbook("plan", purpose="Then")])
 
 
 class Outcome(NamedTuple):
-    """`fix` is empty if everything was restored and the cluster is as healthy as before."""
+    """The result of a rollback. `fix` is empty if everything was restored and the cluster is as healthy as before."""
 
     headline: str
     lines: Sequence[str]
@@ -45,7 +46,7 @@ def keep_baseline(folder: Path) -> None:
 
 
 def attempt(folder: Path, names: Collection[str]) -> None:
-    """Record variables that a step without a rollback is about to apply, so that a later plan can revert them."""
+    """Record the variables that an irreversible step is about to apply, so that a later plan can revert them."""
     with rollback.editing(folder) as record:
         record.attempted = sorted({*record.attempted, *names})
 
@@ -66,7 +67,7 @@ def key(finding: Mapping[str, Any]) -> str:
 
 
 def roll_back(execution: Execution) -> Outcome:
-    """Restore the hosts, the last changed first, then the objects, and check the cluster. It can be repeated."""
+    """Restore the hosts in reverse order of change, then the API objects, and check the cluster. Safe to repeat."""
     folder = execution.folder
     with rollback.editing(folder) as record:
         change = record.change or rollback.Change()

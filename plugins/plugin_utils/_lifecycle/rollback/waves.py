@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Split a run of Kubespray, so that a bad setting reaches one host first."""
+"""Split a Kubespray run into waves of hosts, so that a bad setting reaches only one host at first."""
 
 from __future__ import annotations
 
@@ -34,12 +34,13 @@ def split(
     workers = [host for host in run.hosts if host not in {*control_plane, *etcd}]
     first, *rest = [*_growing(workers, 1 if one_by_one else _GROWTH)] or [[]]
     if run.control_plane_first:
-        # Nodes may need what the new control plane offers, such as another name in its certificate.
+        # Change the control plane first, because nodes may depend on the change, such as a new name in its certificate.
         waves = [*servers, first, *members, *rest]
     elif one_by_one:
         waves = [first, *rest, *members, *servers]
     else:
-        # Workers join these waves only after the first worker has passed.
+        # Change one worker alone. After that, each control plane or etcd host can share its wave with a group of
+        # workers.
         pairs = zip_longest(reversed([*members, *servers]), reversed(rest), fillvalue=list[str]())
         waves = [first, *reversed([[*core, *others] for core, others in pairs])]
     return [each for each in waves if each]

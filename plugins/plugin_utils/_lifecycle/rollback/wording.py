@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The text about a protected change: the promise in its plan, the difference it makes, and its failure."""
+"""The output about a change that can be rolled back: its note in the plan, its file differences, and its failure."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from ..step import Step
 
 _PROTECTED = "Files and objects are saved first. If Kubespray or a health check fails, the change is rolled back."
 _MAX_FINDINGS, _MAX_SETTINGS, _MAX_FILES = 3, 5, 12
-# The files that explain most come first in a list.
+# Path fragments of the main configuration files, which are listed first among the restored files.
 _MAIN_FILES = ("/manifests/", "-config.yaml", ".env", ".toml")
 
 
@@ -48,7 +48,7 @@ def promise(step: Step) -> Iterator[str]:
 
 
 def failures(by_host: Mapping[str, Sequence[Mapping[str, str]]]) -> list[str]:
-    """Describe the failed component that explains the others, with its own error."""
+    """Describe the failed component that most likely caused the other failures, with its error message."""
     found = sorted(
         ((host, each) for host, listed in sorted(by_host.items()) for each in listed),
         key=lambda pair: (exits.rank(pair[1]["component"]), not pair[1]["error"]),

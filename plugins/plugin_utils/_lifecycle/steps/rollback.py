@@ -22,7 +22,10 @@ from ..step import Step, StepError
 
 @dataclass(frozen=True)
 class Rollback(Step):
-    """`is_requested` is false if the inventory still asks for the change, whose apply then counts as failed."""
+    """A step that rolls back an unfinished change.
+
+    `is_requested` is false if the inventory still asks for that change. apply then fails even if the rollback succeeds.
+    """
 
     what = "rollback"
     heading = "Roll back the unfinished change on {}"
