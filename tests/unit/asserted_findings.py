@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find out which findings a test file asserts."""
+"""Parse the source of a test file to find the check ids for which it asserts a warning or a blocking problem."""
 
 from __future__ import annotations
 

@@ -10,7 +10,8 @@ import pytest
 from ansible_collections.k8n.cluster.tests.sessions import _inherited
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
-# On import, because Ansible reads its configuration when the first test module imports it.
+# Reset the environment at import time, not in a fixture, because Ansible reads its configuration as soon as the first
+# test module imports it.
 _inherited.clear_user_settings()
 _inherited.reset_process()
 

@@ -18,7 +18,7 @@ from pathlib import Path
 import ansible_collections.k8n.cluster
 import pytest
 
-# Set by `make check`.
+# True under `make check`, which skips the tests that start an Ansible process.
 QUICK = bool(os.environ.get("K8N_QUICK"))
 CHECKOUT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
 

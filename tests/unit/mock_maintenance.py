@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A mock cluster for rolling maintenance, with probe results derived from a recorded one."""
+"""A mock cluster for the tests of the maintain playbook. Its host data is derived from a recorded real cluster."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def probe(groups, host, leader, cordoned=(), down=()):
 
 
 def traffic(host):
-    """Return the result of a workload test that passed."""
+    """Return a host's result for verify's workload test, in which all network probes have passed."""
     sent = {
         "kind": "kubelet", "source": host, "target": host, "address": host, "port": 0, "attempts": 1, "failed": 0,
         "error": "",

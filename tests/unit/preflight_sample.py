@@ -21,7 +21,10 @@ def probed(*problems: Problem, **more: Any) -> dict[str, Any]:
 
 
 def peers(hubs: int, workers: int = 0) -> dict[str, Any]:
-    """Return a peer_probe result with two open ports per pair. Workers appear only in the counts."""
+    """Return a peer_probe result for `hubs` control plane hosts, with two open ports between each pair.
+
+    `workers` adds hosts that appear only in the totals.
+    """
     names = [f"n{number}" for number in range(hubs)]
     pairs = {one: {other: _open() for other in names if other != one} for one in names}
     tried = hubs * (hubs - 1) + workers * 9
@@ -74,7 +77,7 @@ def _matrix() -> model.Matrix:
 
 
 def cluster() -> model.Report:
-    """Return a report of four hosts, three with network measurements, and two zones, one vital to etcd quorum."""
+    """Return a report of four hosts in two zones. Three have network measurements, and losing one zone loses quorum."""
     etcd, worker = ("kube_control_plane", "etcd"), ("kube_node",)
     known = {
         "node-1": model.Known(worker, "attic"),

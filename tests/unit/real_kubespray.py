@@ -17,7 +17,8 @@ from ..sessions import _environment
 from .isolated_ansible import CHECKOUT, QUICK
 
 NAME = _environment.KUBESPRAY
-# If Kubespray is not installed, this is the path that setup would use, and the tests are skipped.
+# The directory of the installed Kubespray. If there is none, it is the path that `make setup` would use, and the tests
+# are skipped.
 ROOT = _environment.installed_kubespray() or _environment.COLLECTIONS / NAME
 COLLECTIONS = ROOT.parents[2]
 needs_kubespray = pytest.mark.skipif(
@@ -27,7 +28,7 @@ needs_kubespray = pytest.mark.skipif(
 
 # Kubespray's git repository, with all release tags.
 REPOSITORY = CHECKOUT.resolve() / ".cache" / "kubespray.git"
-# A clone of a single release lacks the other tags.
+# Skips a test that needs Kubespray's older release tags, which a clone of a single release lacks.
 needs_tags = pytest.mark.skipif(
     QUICK
     or subprocess.run(

@@ -109,7 +109,8 @@ def cluster(root: Path, binaries: Path, count: int) -> Iterator[list[Host]]:
     try:
         for host, url in zip(hosts, urls, strict=True):
             host.etcdctl("get", "ready")
-            # After Kubespray's upgrade, each manifest lists only its own member.
+            # Make each manifest list only its own member in --initial-cluster, as it does after an upgrade by
+            # Kubespray.
             host.manifest.write_text(host.manifest.read_text().replace(",".join(urls), url))
         yield hosts
     finally:

@@ -21,7 +21,8 @@ NEVER = re.findall(
     LIST.findall((ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8"))[0],
     re.MULTILINE,
 )
-# These files name a deprecated option of preflight_report, which is a form of the first banned word.
+# These files may contain the name of a deprecated option of preflight_report, although it is the first banned word with
+# the suffix -ed.
 WITH_OLD_OPTION = {
     "preflight_report.py",
     "released_names.yml",

@@ -169,10 +169,10 @@ def ids(checks: tuple[Check, ...], *more: str) -> set[str]:
     ("module", "wanted"),
     [
         ("hostname_check", ids(OF_NAMES)),
-        # Only node_probe tries other become methods.
+        # sudo_check cannot report become_failed, because only node_probe tries become methods other than sudo.
         ("sudo_check", ids(OF_SUDO) - {"become_failed"}),
         ("ssh_latency", ids(OF_LOGIN, "probe_failed")),
-        # If the members are unknown, the task fails instead of reporting this check.
+        # The quorum module does not report etcd_members: if the members are unknown, its task fails instead.
         ("quorum", ids(OF_QUORUM) - {"etcd_members"}),
         ("kubespray_settings", ids(downloads.CHECKS + wrong.CHECKS + evaluate.CHECKS)),
     ],

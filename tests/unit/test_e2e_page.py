@@ -21,7 +21,7 @@ def test_partial_e2e_run_replaces_only_its_own_rows_in_the_timing_table(
     monkeypatch.setattr(_measured, "PAGE", page)
 
     def measure(day: str, *runs: tuple[str, str]) -> None:
-        """Simulate a fresh clone that has only these results, and update the page."""
+        """Update the results page as a fresh clone would that has only the measurements of `runs`, taken on `day`."""
         (tmp_path / day).mkdir()
         monkeypatch.setattr(_measured, "RESULTS", tmp_path / day)
         numbers = {"hosts": 1, "seconds": 61, "tasks": 9, "changed": 2}

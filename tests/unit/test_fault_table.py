@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check that the fault table is complete, and that its README is up to date."""
+"""Check that tests/integration/faults/faults.yml covers every check, and that its README is up to date."""
 
 from __future__ import annotations
 

@@ -22,7 +22,7 @@ NO_COMPILER = "gcc not found, which runc is built with; `make setup` installs it
     ("programs", "said"),
     [
         ({"gcc": "", "pkg-config": ""}, NO_GO),
-        # The Go version of Debian 12.
+        # Debian 12 ships Go 1.19, which is too old.
         ({"go": "go version go1.19.8 linux/amd64", "gcc": "", "pkg-config": ""}, NO_GO),
         ({"go": "go version go1.24.0 linux/amd64", "pkg-config": ""}, NO_COMPILER),
         ({"go": "go version go1.24.0 linux/amd64", "gcc": "", "pkg-config": ""}, None),

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check that each mutant of `nox -s mutants` still matches the code, so that the list stays up to date."""
+"""Check that the `find` text of each entry in tests/mutants/mutants.yml still occurs in the code."""
 
 from __future__ import annotations
 

@@ -17,7 +17,8 @@ from ansible_collections.k8n.cluster.tests.unit.test_released_names import relea
 
 pytestmark = pytest.mark.quick
 
-# A process of its own, because Ansible's collection loader would take over the imports of all other tests.
+# A script that resolves plugin names. It runs in a separate process, because Ansible's collection loader would take
+# over the imports of all other tests.
 RESOLVE = """
 import json, sys
 from ansible.plugins import loader
@@ -38,7 +39,10 @@ def files(kind: str) -> dict[str, Path]:
 
 
 def test_ansible_finds_every_released_module_and_its_action_plugin_by_name(tmp_path: Path) -> None:
-    """Without a redirect for its action, a module would still run, but Ansible would accept its facts unfiltered."""
+    """If the action's redirect in meta/runtime.yml were missing, the module would still run without its action plugin.
+
+    Ansible would then accept the facts that a host returns, unfiltered.
+    """
     names = {group.split()[1] for group in released_names() if group.startswith("modules ")}
     names |= plugin_files.redirects("modules").keys()
     assert {"cluster_plan", "node_probe"} <= names

@@ -24,7 +24,7 @@ def load(text):
 
 
 def flattened(specs, prefix=""):
-    """Dotted paths of options or return values, with their aliases, choices and configuration sources."""
+    """Yield the dotted path of each option or return value, and of its aliases, choices and config sources."""
     for name, spec in (specs or {}).items():
         for path in (f"{prefix}{each}" for each in (name, *spec.get("aliases", ()))):
             yield path
@@ -74,7 +74,7 @@ def current_names():
     names["checks"] = {name for check in checks for name in (check.id, *check.formerly)}
     names["thresholds"] = set(registry.THRESHOLDS)
     names["variables"] = set(user_variables.KNOWN)
-    # node_probe documents these parts by reference to the modules that return them.
+    # Add node_probe's nested return values. Its documentation only refers to the modules that also return them.
     for part, module in (
         ("hostname", "hostname_check"),
         ("latency", "ssh_latency"),

@@ -29,7 +29,8 @@ pytestmark = pytest.mark.slow
 OWN = "collections/ansible_collections/k8n/cluster"
 ROLES = "collections/ansible_collections/kubernetes_sigs/kubespray/roles"
 FACTS = "- {hosts: cp, gather_facts: false, tasks: [set_fact: {main_ip: ip-cp, cacheable: true}]}"
-# The first attempt on w1 blocks until it is fenced, and then tries one more command.
+# A mock of Kubespray's playbook. Its first run on w1 blocks until the control node revokes that run's permission to use
+# the host. It then tries one more command, which must not be executed.
 KUBESPRAY = """\
 - hosts: all
   gather_facts: false
@@ -92,7 +93,7 @@ def search_path(root):
 
 
 def worker(root, name):
-    """Return a worker command that runs in its own session, so that it survives a lost connection."""
+    """Return an `ansible-runner worker` command that uses setsid, so that it survives a lost connection."""
     site = [each for each in sys.path if (Path(each) / "ansible_runner").is_dir()]
     return shlex.join(
         ["setsid", "-w", "env", "-i", f"HOME={root}/home", f"PATH={search_path(root)}", f"PYTHONPATH={site[0]}",
@@ -101,7 +102,10 @@ def worker(root, name):
 
 
 def cut_off(root, then):
-    """Return the command of a runner that reaches the hosts, but whose output never arrives."""
+    """Return a runner command that simulates a lost connection to the control node.
+
+    The runner still works on the hosts, but its output goes to a file. `then` is a shell command to run meanwhile.
+    """
     script = f"exec 3<&0; {worker(root, 'r1')} <&3 >r1.out 2>&1 & {then}"
     return shlex.join(["sh", "-c", script])
 

@@ -13,8 +13,8 @@ from ansible_collections.k8n.cluster.tests.unit import isolated_ansible, plugin_
 
 ROOT = isolated_ansible.CHECKOUT
 NO_CONNECTION = {"assert", "debug", "fail", "meta", "set_fact", "import_tasks", "import_playbook"}
-# bundle_serve installs packages on the control node. The others fall back to localhost only to fail in their first
-# task.
+# The playbooks that may use sudo on localhost. bundle_serve installs packages there. The others run on localhost only
+# if no cluster host matches, and then fail in their first task.
 EXEMPT = {"bundle_serve", "etcd_leave", "etcd_rejoin", "etcd_restore", "snapshot"}
 
 

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A run with --limit can sign etcd certificates on a first etcd host that has only the CA.
+"""Test that a run with --limit can sign etcd certificates on the first etcd host, even if that has only the CA.
 
-The probe and ansible.utils are mocks.
+The task that inspects the hosts and the ansible.utils collection are mocks.
 """
 
 from __future__ import annotations
@@ -35,7 +35,8 @@ def provide(folder, probed, addresses=ADDRESSES):
         members[host] |= {"main_ip": ip, "main_ips": [ip], "main_access_ips": [ip]}
     inventory = {"etcd": {"hosts": members}, "kube_node": {"hosts": {"c": {}}}}
     (folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
-    # The template needs this filter to exist, but calls it only for etcd_access_address.
+    # Provide a dummy ansible.utils.ipaddr filter. Kubespray's template needs it to exist, but calls it only if
+    # etcd_access_address is set.
     filters = folder / "collections/ansible_collections/ansible/utils/plugins/filter"
     filters.mkdir(parents=True)
     (filters / "ipaddr.py").write_text(

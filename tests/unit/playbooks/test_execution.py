@@ -221,7 +221,7 @@ def test_signal_to_apply_stops_the_current_step_and_no_later_step_starts(site, s
 
 
 def last_screen(site):
-    """Run an unrelated playbook, whose output ends with the state of the last operation."""
+    """Run an unrelated playbook and return its output, which ends with a notice about the unfinished apply run."""
     (site.directory / "other.yml").write_text(
         "- {hosts: b, gather_facts: false, tasks: [raw: 'true']}"
     )
@@ -244,7 +244,7 @@ def test_apply_and_the_playbook_that_imports_it_continue_after_the_terminal_is_c
     read_until(ours, lambda _screen: site.log(".pid"))
     os.close(ours)
     if kind == "terminal":
-        # A login shell forwards the hangup to its jobs.
+        # Send SIGHUP to the process group, as a login shell does to its jobs when the terminal closes.
         os.killpg(process.pid, signal.SIGHUP)
     assert f"process {process.pid} in step 1 of 2" in last_screen(site)
     assert site.locks()
@@ -292,7 +292,7 @@ def test_resumed_apply_waits_for_a_kubeadm_that_the_killed_run_left_on_a_host(si
     os.killpg(process.pid, signal.SIGKILL)
     until(lambda: not site.locks())
     site.proceed()
-    # A mock of the host's process list.
+    # Mock `ps` so that the host appears to be still running a kubeadm from the killed run.
     orphan = site.root / "orphan"
     orphan.write_text("7 1 0 kubeadm kubeadm upgrade apply\n")
     site.script("ps", f"cat {orphan}")
@@ -342,7 +342,7 @@ def test_only_one_of_two_concurrent_applies_gets_the_cluster_lock(site):
 
 @pytest.mark.parametrize(("host", "code"), [("a", 2), ("dead", 4)])
 def test_playbook_still_exits_non_zero_for_a_failed_host_after_releasing_the_lock(site, host, code):
-    # The task deletes the fact cache, as reset does.
+    # The task also deletes the fact cache, as the reset playbook does. Releasing the lock must still work.
     tasks = [{"raw": f"rm -rf {site.directory}/.k8n/facts; test {{{{ inventory_hostname }}}} = b"}]
     playbook = RENEW.replace("hosts: b", f"hosts: [b, {host}]").replace("TASKS", json.dumps(tasks))
     (site.directory / "partly.yml").write_text(playbook)
@@ -399,7 +399,7 @@ def test_apply_asks_for_passwords_only_once_and_its_steps_can_still_prompt(site)
     until(lambda: shows(b"Ready:") and not termios.tcgetattr(master)[3] & termios.ICANON)
     files = [each.read_bytes() for each in (site.root / "home").rglob("*") if each.is_file()]
     assert not any(b"hush-" in each for each in (*processes_in(site.directory), *files))
-    # pause discards input that arrives before it reads, so repeat the answer.
+    # Keep typing the answer, because Ansible's pause module discards input that arrives before it starts reading.
     until(lambda: os.write(master, b"yes\r") and (shows(b"yes") or site.log()))
     until(lambda: shows(b"DONE: 1 of 1") and process.poll() is not None)
 

@@ -46,7 +46,8 @@ LAYOUTS = {
     """,
 }
 GROUPS = ("all", "etcd", "kube-master", *groups.DYNAMIC)
-# One variable for each pair of groups shows which of the two has precedence.
+# Maps a variable name to a pair of groups that both set it. The variable's final value shows which of the two has
+# precedence.
 PAIRS = {
     f"pair_{one}_{other}": {GROUPS[one], GROUPS[other]}
     for one in range(len(GROUPS))
@@ -78,7 +79,8 @@ def ours(folder, layout):
     for group in GROUPS:
         values = {name: group for name, pair in PAIRS.items() if group in pair}
         (folder / f"group_vars/{group}.yml").write_text(yaml.safe_dump(values))
-    # Import the playbook twice, as most playbooks do. --limit must not change the variables of the other hosts.
+    # Import dynamic_groups twice, as happens in most of this collection's playbooks. Use --limit to test that it does
+    # not change the variables of the hosts outside the limit.
     return seen(folder, "- import_playbook: k8n.cluster.dynamic_groups\n" * 2, "--limit", "b")
 
 

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run maintain and its child runs on local mock hosts. The probes, kubectl and the reboot are mocks."""
+"""Run the maintain playbook and the playbooks that it starts on local mock hosts.
+
+The collection of host data, kubectl and the reboot are mocks.
+"""
 
 from __future__ import annotations
 

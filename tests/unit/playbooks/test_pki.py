@@ -26,7 +26,8 @@ def keep(folder: Path, *heads: str) -> str:
         "member": here,
         "dead": {"ansible_host": "127.0.0.1", "ansible_port": 1},
         "ill": {**here, "ansible_python_interpreter": "/nowhere/python"},
-        # If one variable of a host is a date, ansible-core before 2.19 converts all of its variables to one string.
+        # Include a date variable as a regression test: with one, ansible-core before 2.19 converts all variables of the
+        # host to a single string.
         "well": {**here, "kube_config_dir": f"{folder}/config", "until": date(2027, 1, 31)},
     }
     play = {

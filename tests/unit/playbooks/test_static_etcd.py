@@ -64,7 +64,7 @@ def test_three_etcd_members_are_restored_from_an_encrypted_snapshot_and_a_lost_o
         step = {"members": names, "heads": names, "sources": ["n1"], "snapshot": str(snapshot)}
         given = {"k8n_restore": step, "k8n_snapshot_identity": "key"}
 
-        # The upload fails, on one host only.
+        # First make the snapshot upload fail on one host. etcd must then keep running on all hosts.
         output = run(
             tmp_path, "etcd_restore", code=2, **given, _k8n_archive=f"{tmp_path}/missing/upload"
         )

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that an option that names another cluster, or only some hosts, stops a change before it connects.
+"""Test that a playbook stops before connecting if an option names another cluster or only some of the hosts.
 
 ssh is a mock.
 """
@@ -68,7 +68,8 @@ def test_read_only_playbooks_only_warn_if_k8n_hosts_or_k8n_nodes_differ_from_the
     output, calls = run(name, "k8n_hosts=node-192-0-2-12 k8n_nodes=./missing.txt k8n_etcd=5")
     assert "[WARNING]: k8n_hosts leaves out node-192-0-2-11," in output
     assert "Remove the option" not in output
-    # plan and audit stop before they connect, because Kubespray is not installed here.
+    # The playbook must get as far as calling ssh, except for plan and audit, which stop earlier because Kubespray is
+    # not installed in this test.
     assert calls or name in ("plan", "audit")
 
 

@@ -23,22 +23,28 @@ from ansible_collections.k8n.cluster.tests.unit import plugin_files
 from jinja2 import meta, nodes
 
 PLAYBOOKS = Path(collection.__file__).resolve().parents[3] / "playbooks"
-# Ansible's own variables. Ansible sets them after all facts, or removes them from the facts.
+# Matches Ansible's built-in variables. They are safe, because Ansible sets them after all facts, or removes them from
+# the facts.
 BUILTIN = re.compile(
     r"ansible_\w+|inventory_hostname|groups|group_names|hostvars|omit|lookup|query|now|playbook_dir"
 )
 # Variables through which a host could control the control node, even in a task that affects only that host.
 DECIDES = re.compile(r"_*k8n_\w+|inventory_(dir|file)")
-# These also count if read through hostvars: localhost does not have them, so plays read them from another host.
+# Matches inventory_dir and inventory_file, which are unsafe even in a play on localhost: localhost does not have them,
+# so plays read them from another host's hostvars.
 PLACE = re.compile(r"inventory_(dir|file)")
 CONDITIONS = {"when", "until", "changed_when", "failed_when", "that"}
-# Actions that drop the facts from a module result (_ssh/module_result.py), or that contact no host.
+# Matches the actions that cannot set facts from a host: this collection's, which drop them (_ssh/module_result.py), and
+# built-in ones that contact no host.
 OURS = re.compile(r"k8n\.cluster\.|ansible\.builtin\.(assert|debug|fail|set_fact)$")
 NO_TEMPLATES = {"name", "register", "vars", "tags"}
 
 
 class Anything(dict[str, Any]):
-    """A mapping that contains every filter and test name. That is enough, because templates are only parsed."""
+    """A mapping that claims to contain every Jinja filter and test.
+
+    Dummy entries are enough, because the templates are only parsed, not rendered.
+    """
 
     def __contains__(self, name: object) -> bool:
         return True
@@ -69,7 +75,8 @@ def flat(
         own = {**variables, **task.get("vars", {})}
         more = of_all or "run_once" in task or "delegate_to" in task
         if name := task.get("ansible.builtin.import_tasks"):
-            # If a template selects the file, each candidate is a quoted name.
+            # If the imported file's name is a template, scan every file that it could select. Their names appear as
+            # quoted strings in it.
             for one in re.findall(r"'(\w+)'", name) or [Path(name).stem]:
                 path = PLAYBOOKS / "tasks" / f"{one}.yml"
                 yield from flat(yaml.safe_load(path.read_text()), own, more)
@@ -95,7 +102,10 @@ def names(value: object, condition: bool = False) -> set[str]:
 
 
 def free(given: object, variables: Mapping[str, Any], known: Set[str]) -> set[str]:
-    """Return the variables that a host fact could set, including those that play variables refer to."""
+    """Return the variables that the templates in `given` read and that a host fact could set.
+
+    That excludes the names in `known` and the play's `variables`, but includes the variables that those refer to.
+    """
     found: set[str] = set()
     left = names(given)
     seen = set(known)
@@ -123,10 +133,10 @@ def wrong(entry: Mapping[str, Any]) -> Iterator[str]:
     here = entry.get("connection") == "local" or entry["hosts"] == "localhost"
     known: set[str] = set()
     for task, own, of_all in flat(entry["tasks"], variables):
-        # A role reads the variables that are passed to it.
+        # For a role import, scan its `vars` too, because the role reads them.
         role = {"ansible.builtin.import_role", "ansible.builtin.include_role"} & task.keys()
         asked = {key: task[key] for key in task if key not in NO_TEMPLATES or (role and key == "vars")}  # fmt: skip
-        # The `until` condition reads the task's own result.
+        # A task's `until` condition may read the task's own registered result, so treat that variable as known.
         result = {task["register"]} if "until" in task else set()
         for name in sorted(free(asked, own, known | result | {"item"})):
             if PLACE.fullmatch(name) or (not here and (of_all or DECIDES.fullmatch(name))):
@@ -154,7 +164,7 @@ def fact_leaks(play: Mapping[str, Any]) -> Iterator[str]:
 
 @pytest.mark.parametrize("playbook", plugin_files.playbook_names())
 def test_no_host_can_set_the_facts_of_another_host(playbook: str) -> None:
-    """Some plays include localhost, whose variables control what the control node writes and installs."""
+    """This matters because some plays include localhost, whose facts could steer what the control node writes."""
     plays = yaml.safe_load((PLAYBOOKS / f"{playbook}.yml").read_text())
     assert [found for play in plays for found in fact_leaks(play)] == []
 

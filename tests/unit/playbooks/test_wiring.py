@@ -96,7 +96,7 @@ def test_kubespray_playbook_runs_the_audit_first_and_takes_ignore_assert_errors_
 
 
 def test_only_the_preflight_before_prepare_tolerates_problems_that_prepare_will_fix() -> None:
-    """A play variable tells the report which problems prepare will fix."""
+    """The lenient playbook is recognized by its play variable, which tells the report what prepare will fix."""
     both = ("preflight", "preflight_before_prepare")
     lenient = [name for name in both if any(entry.get("vars") for entry in entries(name))]
     assert lenient == ["preflight_before_prepare"]
@@ -114,7 +114,8 @@ def test_playbook_starts_with_an_inventory_check_whose_failure_stops_all_hosts(n
     assert (inventory["hosts"], inventory["any_errors_fatal"]) == ("all:localhost", True)
     check = inventory["tasks"][0]
     assert check.get("ansible.builtin.import_tasks", "tasks/inventory.yml") == "tasks/inventory.yml"
-    # New workers may have an inventory of their own until they join.
+    # prepare does not require a control plane in the inventory, because new workers may be in a separate inventory
+    # until they join.
     assert check.get("k8n.cluster.inventory_check") == (
         {"prepare": {"control_plane": False}, "renew": {"all_hosts": True}}.get(name)
     )
@@ -132,14 +133,14 @@ def test_preflight_and_verify_end_with_a_fail_task_if_there_are_blocking_problem
 ) -> None:
     stops = [task for task in tasks(where) if "ansible.builtin.fail" in task]
     last = stops[-1]
-    # Only the tasks that record and report a successful run follow the fail task.
+    # The fail task must come last, except for the tasks that record and report a successful run.
     after = list(tasks(where))[list(tasks(where)).index(last) + 1 :]
     actions = [[key for key in task if "." in key] for task in after]
     told = [[f"k8n.cluster.{name}"] for name in ("host_drift", "cluster_record", "cluster_summary")]
     told.insert(1, ["ansible.builtin.import_tasks"])
     assert actions == told * (where == "tasks/judge")
     assert (last["when"], last["run_once"], last["any_errors_fatal"]) == (counted, True, True)
-    # The enclosing plays ignore failed and unreachable hosts, so this task must override that.
+    # The fail task must turn off ignore_errors and ignore_unreachable, because its enclosing plays turn them on.
     assert where == "tasks/judge" or (last["ignore_errors"], last["ignore_unreachable"]) == (False, False)  # fmt: skip
 
 
@@ -167,7 +168,8 @@ def test_probe_results_are_passed_to_the_checks_and_the_report() -> None:
         given["k8n.cluster.peer_probe"]["register"],
         given["k8n.cluster.mirror_check"]["register"],
     ]
-    # In deploy, the second preflight reuses the mirror results of the first.
+    # mirror_check gets its own earlier result as `before`, so that the second preflight of deploy can reuse the first
+    # one's.
     mirror = given["k8n.cluster.mirror_check"]
     assert mirror["k8n.cluster.mirror_check"]["before"] == mirror["register"]
     assert report["checks"] == "{{ __k8n_wanted.run.levels }}"
@@ -186,7 +188,8 @@ def test_probe_results_are_passed_to_the_checks_and_the_report() -> None:
     ("playbook", "probes", "fixed"),
     [
         ("preflight", "__k8n_probe", {}),
-        # This playbook sets _k8n_fixed_by_prepare for the whole play instead.
+        # None is expected here, because this playbook sets _k8n_fixed_by_prepare for the whole play instead of on the
+        # import.
         ("preflight_before_prepare", "__k8n_probe", None),
         ("merge", "__k8n_parts.probes", {}),
     ],
@@ -194,7 +197,7 @@ def test_probe_results_are_passed_to_the_checks_and_the_report() -> None:
 def test_every_import_of_the_report_tasks_sets_their_input_variables_explicitly(
     playbook: str, probes: str, fixed: object
 ) -> None:
-    """Otherwise a host fact could set them."""
+    """If an import left one of these variables unset, a host could supply it as a fact."""
     report = "tasks/report.yml"
     [told] = [
         task["vars"] for task in tasks(playbook) if task.get("ansible.builtin.import_tasks") == report
@@ -249,11 +252,13 @@ def test_adopt_runs_verify_without_comparing_against_the_existing_state_files() 
     assert adopt["vars"] == {"k8n_adopt": True}
     compared = arguments("tasks/judge", "deployed_check")
     assert compared["recorded"] == "{{ not k8n_adopt | bool }}"
-    # An apply step also adopts, but it must not adopt outside changes, or settings that a later step applies.
+    # The verify run after a step of apply also sets k8n_adopt. It must not record everything it finds, such as manual
+    # changes, or settings that a later step has yet to apply.
     (judged,) = (each["vars"] for each in entries("verify") if "k8n_adopt" in each.get("vars", {}))
     assert judged["_k8n_take_all"] == "{{ k8n_adopt | bool and not k8n_verify_after_step | bool }}"
     assert arguments("tasks/judge", "cluster_record")["adopt"] == "{{ _k8n_take_all | bool }}"
-    # adopt writes nothing until it knows that no finding blocks. Otherwise manual changes would go unreported.
+    # In adopt, the first host_drift task runs in check mode, and the second writes the state only if no finding blocks.
+    # If the first one wrote it, manual changes would go unreported.
     judges, takes = (task for task in tasks("tasks/judge") if "k8n.cluster.host_drift" in task)
     assert judges["k8n.cluster.host_drift"]["adopt"] == "{{ _k8n_take_all | bool }}"
     assert judges["check_mode"] == "{{ _k8n_take_all | bool or omit }}"
@@ -296,7 +301,7 @@ def test_etcd_endpoints_are_updated_one_api_server_at_a_time_and_stop_on_failure
     ("leave", "hosts"),
     [
         ({"member": "1f", "host": "b", "through": "a"}, [["a"], ["b"]]),
-        # The leaving host is dead, or about to be reset.
+        # With an empty `host`, no play runs on the leaving host, which is dead or about to be reset.
         ({"member": "1f", "host": "", "through": "a"}, [["a"], []]),
         (None, [["localhost"], []]),
     ],
@@ -321,7 +326,7 @@ def test_etcd_member_removal_runs_on_a_remaining_member(
 def test_reset_does_nothing_until_confirmed_with_the_cluster_name() -> None:
     confirmed = "__k8n_reset.confirmed | default(false)"
     _kubespray, ask, _lock, snapshot, audit, reset, dns, forget, _unlock = entries("reset")
-    # Without this tag, --tags reset would skip the confirmation.
+    # The confirmation play needs the tag `always`, or `--tags reset` would skip it.
     assert ask["tags"] == ["always"]
     assert ask["tasks"][-1]["any_errors_fatal"] is True
     assert snapshot["when"] == confirmed.replace("confirmed", "snapshot")
@@ -329,7 +334,8 @@ def test_reset_does_nothing_until_confirmed_with_the_cluster_name() -> None:
     assert reset["when"] == [confirmed, entries("parts/kubespray_reset")[0]["when"]]
     assert dns["tasks"][0]["when"] == confirmed
     assert reset["vars"]["reset_confirmation"] is True
-    # If a host was not reached, the state is kept, so that the inventory still matches what was deployed.
+    # The state file is deleted only if all hosts were reached. Otherwise it is kept, because it still describes the
+    # hosts that were not reset.
     assert forget["tasks"][0]["when"] == [
         confirmed, "ansible_play_hosts_all | difference(ansible_play_hosts) | length == 0"
     ]  # fmt: skip
@@ -339,7 +345,7 @@ def test_reset_does_nothing_until_confirmed_with_the_cluster_name() -> None:
 def test_plan_simulates_drains_for_removed_nodes_and_for_all_nodes_before_an_upgrade(
     tmp_path: Path, upgrade: bool, nodes: str
 ) -> None:
-    """Users who remove a host from its groups often leave it in the group `all`."""
+    """A node that is only in the group `all` counts as leaving, because users often forget to remove it there."""
     assert arguments("plan", "drain_forecast")["nodes"] == "{{ _k8n_drained }}"
     known = {
         "_k8n_drained": entries("plan")[-1]["vars"]["_k8n_drained"],
@@ -393,12 +399,13 @@ def test_snapshot_play_always_matches_one_host(
         tmp_path, "playbook", "-i", "hosts", "play.yml", "--list-hosts", *limited
     )
     assert ran.stdout.split("hosts (1):")[1].split() == [host]
-    # This task fails if the play falls back to localhost, because the inventory then has no control plane.
+    # The play's first task must be inventory_check, which fails if the play fell back to localhost because the
+    # inventory has no control plane.
     assert "k8n.cluster.inventory_check" in play["tasks"][0]
 
 
 def test_snapshot_is_fetched_without_become_and_is_not_logged() -> None:
-    """With become, Ansible reads the whole file into memory, and prints it with -vvv."""
+    """With become, the fetch module would read the whole snapshot into memory, and print it with -vvv."""
     (fetch,) = (task for task in tasks("snapshot") if "ansible.builtin.fetch" in task)
     assert fetch["no_log"] is True
     assert fetch["vars"] == {"ansible_become": False}

@@ -163,7 +163,8 @@ def test_run_batches_reports_a_missing_batch_result_if_its_only_runner_fails(fol
     output = run(folder, "batches", "-i", "hosts", k8n_batch_size=1, k8n_batches_dir="batches")
     assert "BATCHES: 2 for 2 hosts, at most 1 in each." in output
 
-    # run_batches imports merge. The only runner fails at once.
+    # This also covers the merge playbook, which run_batches imports. The only runner exits at once, so the batch has no
+    # report.
     output = run(
         folder, "run_batches", "-i", "hosts", code=2, k8n_batch_runners=["sh -c 'exit 255'"]
     )

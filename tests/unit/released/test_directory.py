@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test a cluster directory that release 0.3.0 wrote after upgrading eight hosts. state/ is its .k8n."""
+"""Test a cluster directory that release 0.3.0 of this collection wrote after upgrading eight hosts.
+
+The sample's subdirectory state/ stands for .k8n.
+"""
 
 from __future__ import annotations
 

@@ -51,7 +51,7 @@ FILES = {
     "staging.yml": "k8n_nodes: 10.10.9.2-4",
     "proxy.yml": "{}",
 }
-# Options that a script may pass to every command, because it passed them to `up`.
+# Extra options that every playbook must tolerate, because a user's script may pass the options of `up` to all commands.
 SHARED = (
     "",
     "-e @with-file.yml",

@@ -61,7 +61,7 @@ def test_bundle_role_fails_if_kubespray_is_not_installed(tmp_path: Path) -> None
 
 
 def test_bundle_serve_writes_the_offline_variables_to_group_vars_all() -> None:
-    """Dedicated etcd hosts are not in k8s_cluster, but also download files."""
+    """group_vars/k8s_cluster is not enough: dedicated etcd hosts are not in that group, but also download files."""
     play = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/bundle_serve.yml").read_text())[
         -1
     ]

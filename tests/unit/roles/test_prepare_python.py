@@ -51,7 +51,7 @@ def test_python_that_is_too_old_is_ignored(tmp_path: Path) -> None:
     assert found(tmp_path) == ""
     old = program(tmp_path / "python3", 1)
     assert found(tmp_path) == ""
-    # openSUSE Leap 15 can have both.
+    # Add a newer Python next to the old python3, as on openSUSE Leap 15. The newer one must be found.
     new = program(tmp_path / "python3.11", 0)
     assert found(tmp_path) == str(new)
     new.unlink()

@@ -149,7 +149,7 @@ docs/operating_systems/opensuse.md:
 docs/operating_systems/rhel.md:
   A subscription, or credentials for one: Only Red Hat's servers can confirm it.
   The extra kernel modules on Rocky Linux 10: [kernel_module_missing]
-# cmd/kubeadm/app/preflight/checks.go of Kubernetes 1.35
+# The checks in cmd/kubeadm/app/preflight/checks.go of Kubernetes 1.35.
 kubeadm preflight:
   ContainerRuntimeCheck, ContainerRuntimeVersionCheck, ServiceCheck: Kubespray installs and starts the services first.
   FirewalldCheck: [firewall_active]
@@ -167,7 +167,7 @@ kubeadm preflight:
   ImagePullCheck: [registry_unreachable]
   NumCPUCheck: [cpu_low]
   MemCheck: [memory_low]
-# cmd/kubeadm/app/apis/kubeadm/validation and pkg/kubelet/apis/config/validation
+# The validation rules in Kubernetes' cmd/kubeadm/app/apis/kubeadm/validation and pkg/kubelet/apis/config/validation.
 kubeadm configuration:
   Endpoint, certificate SANs, DNS domain, ports and directories are well formed: [setting_invalid]
   The Service subnet is neither too small nor too large: [service_network_small, network_misconfigured]

@@ -16,7 +16,7 @@ _FILES = {
 
 
 def install(folder: Path) -> None:
-    """Install the fake Kubespray in the first collections path that tests/unit/isolated_ansible.py configures."""
+    """Install the fake Kubespray under `folder`, where isolated_ansible.py looks for collections first."""
     for name, text in _FILES.items():
         path = folder / "collections/ansible_collections/kubernetes_sigs/kubespray" / name
         path.parent.mkdir(parents=True, exist_ok=True)

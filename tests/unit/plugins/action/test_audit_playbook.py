@@ -90,7 +90,7 @@ def site(tmp_path: Path) -> Site:
 
 @pytest.fixture
 def hostile(site: Site, monkeypatch: pytest.MonkeyPatch) -> Site:
-    """A site whose fact cache holds malicious facts from an earlier run."""
+    """A Site whose fact cache holds malicious facts, as if a compromised host had returned them in an earlier run."""
     environment = {
         "ANSIBLE_CACHE_PLUGIN": "jsonfile",
         "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(site.folder / "facts"),
@@ -109,9 +109,10 @@ def hostile(site: Site, monkeypatch: pytest.MonkeyPatch) -> Site:
 
 
 def test_host_facts_cannot_select_the_audited_playbook(hostile: Site) -> None:
-    """ignore_assert_errors would turn off every unaudited assertion along with the waived one.
+    """A fact must not make the audit evaluate reset.yml instead of cluster.yml.
 
-    The failing node c is audited although the inventory has no group k8s_cluster.
+    A waiver sets ignore_assert_errors, so the failing assertions of cluster.yml would then be ignored unseen. The
+    failing node c must be audited although the inventory has no group k8s_cluster.
     """
     hostile.write(
         "collections/ansible_collections/kubernetes_sigs/kubespray/playbooks/reset.yml",
@@ -127,7 +128,7 @@ def test_host_facts_cannot_select_the_audited_playbook(hostile: Site) -> None:
     ("playbook", "said"),
     [
         ("plan", "Cannot create a plan: no API server returned the node list."),
-        # Only apply refuses --limit.
+        # apply refuses --limit and plan does not, so the message shows which of the two really ran.
         ("apply", "A plan covers the whole cluster. Remove --limit."),
     ],
 )
@@ -137,7 +138,7 @@ def test_host_facts_cannot_turn_plan_into_apply(hostile: Site, playbook: str, sa
 
 
 def test_host_facts_cannot_change_the_inventory_directory(hostile: Site) -> None:
-    """A reset writes a snapshot with all secrets to that directory, and deletes the recorded state there."""
+    """This matters because a reset writes a snapshot with all secrets there, and deletes state files there."""
     asks = {"k8n.cluster.cluster_reset": {"settings": {"cluster_name": "prod"}}}
     tasks = [
         {"k8n.cluster.inventory_check": {}, "register": "checked"},
@@ -196,7 +197,8 @@ def test_waiver_list_given_as_a_string_works_under_the_free_strategy(site: Site)
     assert code == 0, said
 
 
-# A filter plugin for the fake Kubespray. It records which speed-ups are active in the audit's own process.
+# A filter plugin for the fake Kubespray. It records which of this collection's speed-up patches are active in the
+# process that runs the audit.
 WITNESS = """
 import ansible.template
 from ansible.vars import manager

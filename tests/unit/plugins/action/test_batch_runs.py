@@ -28,7 +28,7 @@ SECRET = "correct horse"
 
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
-    """A cluster directory."""
+    """A minimal cluster directory with an inventory and an empty ansible.cfg."""
     for name in ("home", "there", ".k8n"):
         (tmp_path / name).mkdir()
     (tmp_path / ".k8n/init.json").write_text("{}")

@@ -36,8 +36,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._batches import batche
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels, model, registry
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
-# The tests compare two inspections of this machine. Its ports, interfaces, free memory and timings can change in
-# between, so of the checks on and between hosts only these stay on.
+# The host checks that stay enabled in these tests. The tests compare two preflight runs on this machine, and the other
+# checks depend on ports, interfaces, free memory or timings that can change in between.
 STABLE_CHECKS = {
     "architecture_unsupported", "hostname_duplicate", "hostname_invalid", "hostname_mismatch", "kernel_old",
     "machine_id_duplicate", "node_name_duplicate", "os_unsupported",
@@ -88,7 +88,7 @@ def play(folder: Path, playbook: str, **variables: object) -> tuple[int, str]:
 
 
 def run(folder: Path, *command: str) -> subprocess.CompletedProcess[str]:
-    """Run a command of the batches directory with this Python's ansible-playbook."""
+    """Run a command, such as the generated run.sh, with this Python's ansible-playbook first in PATH."""
     return isolated_ansible.run(
         folder, command, PATH=f"{Path(sys.executable).parent}:{os.environ['PATH']}"
     )
@@ -114,7 +114,8 @@ def test_merged_preflight_report_equals_that_of_a_single_run(folder: Path) -> No
     assert comparable(folder / "merged/preflight.json") == comparable(
         folder / "whole/preflight.json"
     )
-    # A batch skips the checks that compare its hosts with those of other batches.
+    # The report of a single batch must show hostname_duplicate as skipped, because that check needs the hosts of the
+    # other batches too.
     alone = json.loads((folder / "batches/2/preflight.json").read_text())
     assert alone["left_out"] == ["cp"]
     assert alone["hosts"][0]["checks"]["hostname_duplicate"]["status"] == "skipped"
@@ -138,7 +139,7 @@ def test_merged_preflight_report_equals_that_of_a_single_run(folder: Path) -> No
 @pytest.mark.usefixtures("no_cluster")
 def test_merged_verify_report_equals_that_of_a_single_run(folder: Path) -> None:
     hosts = copy.deepcopy(HOSTS)
-    # No module can run on n2. That failure must reach the merged report too.
+    # Give n2 a nonexistent Python, so that no module can run on it. That failure must appear in the merged report too.
     hosts["all"]["children"]["kube_node"]["hosts"]["n2"] = {
         "ansible_python_interpreter": "/nowhere/python"
     }
@@ -154,7 +155,7 @@ def test_merged_verify_report_equals_that_of_a_single_run(folder: Path) -> None:
     assert f"The results of 1 host are in {path}; k8n.cluster.merge evaluates them." in alone.stdout
     assert alone.returncode == 0
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
-    # A single batch writes no report and no state file.
+    # Running one batch must write neither a report nor a state file; only the merge does that.
     assert list((folder / ".k8n").iterdir()) == []
     assert not (folder / "reports").exists()
 
@@ -205,7 +206,7 @@ def test_invalid_options_and_missing_batches_are_reported(folder: Path) -> None:
 def test_batches_directory_is_not_parsed_as_inventory(
     folder: Path,
 ) -> None:
-    """Ansible would otherwise execute run.sh as an inventory script."""
+    """Unless ignore_patterns excludes the directory, Ansible would execute its run.sh as an inventory script."""
     plan = [["cp"], ["gone"]]
     _files.write(folder / "batches", plan, _files.PREFLIGHT, [str(folder)], {})
     template = (isolated_ansible.CHECKOUT / "roles/init/templates/ansible.cfg.j2").read_text()

@@ -352,7 +352,7 @@ FOUND = {
     "python": {"path": "/usr/bin/python3", "version": "3.13.5"},
     "measured": {"sudo": SUDO_HEALTHY, "hostname": NAMES_HEALTHY},
 }
-# The hostname differs from the inventory name, which is a blocking problem.
+# A probe result in which the hostname differs from the inventory name, which is a blocking problem.
 WRONG = {**FOUND, "measured": {"sudo": SUDO_HEALTHY, "hostname": NAMES_WRONG}}
 ANSWER = {
     "root": True,
@@ -646,7 +646,10 @@ PYTHON = {"path": "/usr/bin/python3", "version": "3.13.5"}
 
 
 def piped(make, monkeypatch, pipe, module=None, pipelining=True, **variables):
-    """Run node_probe over a mock SSH channel. Return its result, the channel calls and the module calls."""
+    """Run node_probe with a mock of the SSH session through which it pipes its code.
+
+    Return the action's result, the calls of that mock, and the calls of the ordinary Ansible module.
+    """
     seen = []
 
     def measure(connection, _execute, samples, _reconnect, through):
@@ -698,11 +701,13 @@ def test_node_probe_runs_over_the_ssh_channel_that_measures_latency(make, monkey
     [
         (raising(ChannelError("closed")), False),
         (raising(AnsibleError("no interpreter")), False),
-        # ANSIBLE_KEEP_REMOTE_FILES requires a module file on the host.
+        # With ANSIBLE_KEEP_REMOTE_FILES the pipe must not be used at all, because that setting requires a module file
+        # on the host.
         (raising(AssertionError), True),
         (lambda: program.Piped([1.0], {"measured": {}}, ""), False),
         (lambda: program.Piped([1.0], {"measured": {}, "python": {"version": []}}, ""), False),
-        # ansible-core runs no module on this Python version, even if the probe itself could run.
+        # The piped probe succeeded, but its result must not be used, because ansible-core cannot run any module on
+        # Python 3.6.
         (
             lambda: program.Piped(
                 [1.0], {"measured": {}, "python": {**PYTHON, "version": "3.6.15"}}, ""

@@ -27,7 +27,10 @@ DRAIN = {"pods": 1, "single": [], "lost": [], "data": [], "bound": [], "forbidde
 
 
 def play(apply: bool, **given: object) -> str:
-    """Return a playbook that acts like plan.yml or apply.yml after the probes. `given` adds task options."""
+    """Return a playbook that runs only the planning task of plan.yml or apply.yml, on recorded host data.
+
+    `given` holds extra options for that task.
+    """
     task = {
         "probes": "{{ recorded.whole }}",
         "settings": {},
@@ -123,7 +126,7 @@ def test_apply_runs_only_a_saved_plan_that_is_up_to_date(directory: Path) -> Non
         "  ansible-playbook -i hosts.ini -e @recorded.json k8n.cluster.apply -b" in planned.stdout
     )
 
-    # The group `all` excludes localhost, which stores whether the steps may run.
+    # Even `--limit all` must be refused: it excludes localhost, on which apply stores whether the steps may run.
     limited = run(directory, "apply.yml", "--limit", "all")
     assert limited.returncode == 2, limited.stdout
     assert "A plan covers the whole cluster. Remove --limit." in limited.stdout
@@ -136,7 +139,7 @@ def test_apply_runs_only_a_saved_plan_that_is_up_to_date(directory: Path) -> Non
         f"STOPPED in step 1 of 1 (Add the worker {NEW}), at k8n.cluster.prepare." in applied.stdout
     )
 
-    # The fact cache is private, because it contains the environment of root on each host.
+    # The fact cache must be private, because it contains root's environment variables from each host.
     facts = directory / ".k8n" / "facts"
     assert facts.stat().st_mode & 0o777 == 0o700
     assert (facts / ".gitignore").read_text() == "*\n"
@@ -172,7 +175,7 @@ def test_removing_a_host_requires_confirmation_with_the_cluster_name(directory: 
     assert f"1. Remove the worker {NEW}" in planned.stdout, planned.stdout
     assert planned.returncode == 0
 
-    # k8n_reset in group_vars is ignored, because it would confirm every run.
+    # Setting k8n_reset in group_vars must not count as a confirmation, because it would confirm every future reset too.
     (directory / "group_vars").mkdir()
     (directory / "group_vars" / "all.yml").write_text("k8n_reset: prod")
     for options, why in (
@@ -230,7 +233,8 @@ def test_newer_installed_kubespray_plans_an_upgrade(directory: Path) -> None:
     ):
         assert note in run(directory, "plan.yml", "-e", option).stdout
 
-    # Before the next minor release of etcd, Kubespray requires a newer version than the members run.
+    # Ask for etcd 3.7. The plan must be refused, because Kubespray requires a newer 3.6 patch release than the members
+    # run before that upgrade.
     given["settings"]["etcd"] = {"version": "3.7.0"}
     (directory / "plan.yml").write_text(play(False, **given))
     refused = run(directory, "plan.yml")

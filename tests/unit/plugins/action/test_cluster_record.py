@@ -24,7 +24,7 @@ PLAYBOOK = """\
     - k8n.cluster.cluster_record:
       run_once: true
 """
-# The first zone has fewer hosts than etcd has members.
+# An inventory whose first zone (10.0.1.x) has only two hosts, so the third etcd member must come from another zone.
 NODES = "plugin: k8n.cluster.ip_list\nnodes: [10.0.1.11, 10.0.1.12, 10.0.2.11{more}]\n"
 MEMBERS = ["node-10-0-1-11", "node-10-0-1-12", "node-10-0-2-11"]
 
@@ -67,7 +67,8 @@ def test_etcd_members_saved_in_deployed_json_stay_the_same_after_a_host_is_added
     (directory / "cluster.k8n.yml").write_text(NODES.format(more=", 10.0.1.13"))
     assert etcd(directory) == MEMBERS
     path.unlink()
-    # Without deployed.json, the inventory picks the three hosts that the control plane's zone now has.
+    # Without deployed.json nothing pins the members, so the inventory now picks the three hosts in the control plane's
+    # zone.
     assert etcd(directory) == ["node-10-0-1-11", "node-10-0-1-12", "node-10-0-1-13"]
 
 
@@ -131,14 +132,15 @@ def test_settings_json_is_updated_only_after_a_kubespray_run_without_tags(direct
         return each
 
     assert [*kept(100, "play.yml")] == ["kubelet_max_pods", "kubelet_password"]
-    # If an existing cluster has no settings file, it is unknown whether the current settings are deployed.
+    # If an existing cluster has no settings file, a run without a deployment must not create one, because it is unknown
+    # whether the current settings are in effect.
     path.unlink()
     ran(150, "play.yml")
     assert not path.exists()
     first = kept(200, "deployed.yml")
     assert [*first] == ["kubelet_max_pods", "kubelet_password"]
     assert kept(250, "play.yml") == first
-    # With --tags, only part of Kubespray has run.
+    # A run with --tags must not update the saved settings, because only part of Kubespray has run.
     assert kept(250, "deployed.yml", "--tags", "all,node") == first
     assert kept(250, "deployed.yml") != first
 
@@ -195,7 +197,7 @@ def test_adopt_writes_deployed_json_for_an_existing_kubespray_inventory(director
 def test_deployed_json_lists_control_plane_hosts_as_etcd_members_with_kubeadm_etcd(
     directory: Path,
 ) -> None:
-    """Without deployed.json, plan has no address for a leaving worker, and refuses to remove it."""
+    """Without deployed.json, plan would have no address for a leaving worker, and would refuse to remove it."""
     (directory / "cluster.k8n.yml").write_text(
         "[kube_control_plane]\na ip=10.0.0.1\n[kube_node]\nb ip=10.0.0.2\n"
         "[all:vars]\netcd_deployment_type=kubeadm\n"
@@ -212,7 +214,7 @@ def test_deployed_json_lists_control_plane_hosts_as_etcd_members_with_kubeadm_et
 def test_jinja_template_in_a_host_fact_is_not_saved_as_an_address_in_deployed_json(
     directory: Path,
 ) -> None:
-    """If a host leaves the inventory, its recorded address becomes its ansible_host, which Ansible templates."""
+    """A saved template would be executed, because a removed host's saved address becomes its ansible_host."""
     (directory / "cluster.k8n.yml").write_text(
         "[kube_control_plane]\na ip=10.0.0.1\n[etcd]\na\n"
         "[kube_node]\nb ip='{{ ansible_own }}' ansible_host='{{ ansible_own | default(\"b\") }}'\n"

@@ -58,7 +58,7 @@ def test_reset_is_confirmed_only_by_the_cluster_name_on_the_command_line(
 def test_reset_lists_hosts_added_to_or_removed_from_the_inventory_since_deployment(
     directory: Path,
 ) -> None:
-    """Hosts that left the inventory keep running, and hosts that were added to it lose their data."""
+    """The user must be told: hosts that left the inventory keep running, and hosts that were added lose their data."""
     groups = {"kube_control_plane": ["a"], "etcd": ["a"], "kube_node": ["a", "gone"]}
     record = deployed.of_groups(groups, {"a": "192.0.2.1", "gone": "192.0.2.2"})
     (directory / deployed.FILE).write_text(

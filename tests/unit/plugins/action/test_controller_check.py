@@ -34,7 +34,8 @@ HOSTS = (
     "[kube_control_plane]\nn1\n[kube_node]\nn[1:3]\n[kube_node:vars]\nansible_user=server\n"
     "[k8s_cluster:children]\nkube_node\n"
 )
-# A control path that is short and accessible wherever the tests run.
+# An ansible.cfg section with an SSH control path that is short and writable on any test machine, so that it causes no
+# finding.
 CONTROL_PATH = "[ssh_connection]\ncontrol_path_dir = /tmp/cp\n"
 
 
@@ -112,13 +113,13 @@ def test_every_control_node_check_is_listed_as_passed_or_with_a_reason_for_not_r
     checked = check(CONTROL_PATH)
     unknown = {each["id"]: each["reason"] for each in checked["unknown"]}
     skipped = {each["id"]: each["reason"] for each in checked["not_applicable"]}
-    # No probe results were passed in.
+    # These checks are unknown because the test passes no node_probe results to controller_check.
     assert unknown["sshd_max_sessions"] == (
         "The sshd limits on n1 are unknown, because only root can read them."
     )
     assert unknown["timeout_short"] == "No measurements are available for n1, n2, n3."
     assert skipped["fact_cache_public"] == "The fact cache memory does not use files."
-    # These checks may fail because of the test venv.
+    # Allow these two checks to be missing from the passed ones, because they may fail in the test venv.
     left = {"kubespray_missing", "python_version"}
     ids = [*checked["passed"], *unknown, *skipped]
     assert {each.id for each in OF_CONTROLLER} - set(ids) <= left
@@ -168,7 +169,7 @@ def test_unknown_and_removed_config_keys_are_reported(
     config = (
         "[ssh_connection]\ncontrol_path_dir = /tmp/cp\nansible_ssh_args = -C\nretires = 3\n"
         "[defaults]\nbecome_user = root\ncallback_whitelist = timer\n"
-        # Sections of plugins that this run does not load.
+        # Sections of plugins that this run does not load, and a misspelt section.
         "[callback_tree]\nx = 1\ndirectory = d\n[url_lookup]\nforce = true\n"
         "[conection]\npipelining = true\n[ara]\napi_client = http\n"
         # Valid sections, including one whose name the user chooses.

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Render the fail_with_fix tasks and pass them to the action plugin. Task and connection are mocks."""
+"""Render this collection's fail_with_fix tasks and run the action plugin on them, with a mock task and connection."""
 
 from __future__ import annotations
 

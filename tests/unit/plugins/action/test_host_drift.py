@@ -63,7 +63,10 @@ def test_manual_change_on_a_host_is_reported_as_drift_until_adopt_accepts_it(
 
 
 def test_partly_deployed_host_is_not_checked_for_drift(tmp_path: Path) -> None:
-    """verify may record a host after an interrupted run, and the next Kubespray run then changes that host."""
+    """A host that deployed.json does not list yet is skipped, because the next Kubespray run will still change it.
+
+    That happens if verify runs after an interrupted deployment.
+    """
     (tmp_path / ".k8n").mkdir()
     assert check_drift(tmp_path, 110)["skipped"]
 

@@ -161,7 +161,8 @@ def test_assertion_is_evaluated_separately_with_the_variables_of_each_host(
             }
         ],
     )
-    # A role that only some hosts include.
+    # This assertion is in a role that only one of the two hosts includes, so it passes on one and does not run on the
+    # other.
     assert (gates["stop_if_two"]["passes"], gates["stop_if_two"]["not_run"]) == (1, 1)
 
 

@@ -49,7 +49,7 @@ ipv6_stack: false
 kube_pods_subnets: "{{ kube_pods_subnet }}"
 kube_service_subnets: 10.2.0.0/16
 """
-# Shortened from Kubespray v2.31.0.
+# Kubespray's task that computes no_proxy, shortened from v2.31.0.
 NO_PROXY = """
 - name: Set no_proxy to all assigned cluster IPs and hostnames
   when: http_proxy is defined
@@ -116,7 +116,7 @@ PLAY = """
 """
 
 
-# Like a user who imports k8n.cluster.deploy, and thus Kubespray's plays, with `vars`.
+# A site.yml that passes a Kubespray variable through import_playbook, as a user who imports k8n.cluster.deploy might.
 SITE = "[{import_playbook: play.yml, vars: {kube_proxy_mode: nftables}}]"
 
 
@@ -150,7 +150,8 @@ def test_kubespray_settings_are_resolved_with_ansibles_variable_precedence(
     assert set(found) - {"changed", "failed"} == {*collect.KEYS, *JUDGED}
     assert found["kubespray"]["version"] == "9.9.9"
     assert (found["kube_version"], found["architectures"]) == ("1.35.4", ["x86_64", "ppc64le"])
-    # Host vars override `all`. Group vars apply, but not over Kubespray's role vars. Import vars apply.
+    # Precedence: host_vars override group_vars/all, group variables do not override Kubespray's role vars, and the
+    # variables of import_playbook take effect.
     assert found["memory"] == {"control_plane_mb": 3000, "node_mb": 2000}
     assert (found["network"]["pods"], found["network"]["ipv6"]) == (["10.1.0.0/24"], False)
     assert (found["network"]["plugin"], found["network"]["proxy_mode"]) == ("flannel", "nftables")
@@ -190,7 +191,8 @@ def test_between_check_compares_host_routes_and_node_count_with_the_pod_subnet(
 ) -> None:
     between = ran[0]["between"]
     assert set(between["hosts"]) == {"a", "c"}
-    # The route to the pods of b is not an overlap, although b has no probe result.
+    # The hosts have a route to the pods of node b. It must not count as an overlap with the pod network, although b has
+    # no probe result.
     for said in between["hosts"].values():
         assert [problem["id"] for problem in said["problems"]] == ["machine_id_duplicate"]
         assert said["passed"] == [
@@ -227,7 +229,7 @@ def test_all_settings_are_null_if_kubespray_is_missing_or_unreadable(
     assert {each["id"] for each in found["settings"]["unknown"]} == {
         each.id for each in evaluate.CHECKS + wrong.CHECKS + downloads.CHECKS
     }
-    # These checks need only the inventory.
+    # These two checks still pass, because they need only the inventory and not Kubespray's settings.
     assert found["between"]["hosts"]["a"]["passed"] == ["ip_wrong_family", "node_name_duplicate"]
 
 
@@ -247,10 +249,10 @@ def test_boolean_given_as_a_string_is_reported_if_ansible_would_misread_or_rejec
 def test_unreadable_kubespray_file_is_reported_without_a_traceback(tmp_path: Path) -> None:
     role = tmp_path / "collections/ansible_collections/kubernetes_sigs/kubespray/roles/broken"
     role.mkdir(parents=True)
-    # Reading this file fails, even for root.
+    # Link a role file to /proc/self/mem, because reading that fails even for root.
     (role / "main.yml").symlink_to("/proc/self/mem")
     found, _printed = run(tmp_path, FILES)
-    # The other results are unaffected.
+    # The unreadable file must not affect the other settings and checks.
     assert found["settings"]["kube_version"] == "1.35.4"
     assert found["settings"]["passed"] == [
         "registry_invalid",

@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import report
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
-# Run the last argument locally, as sshd would on the host.
+# A fake ssh that logs its arguments and runs the last one locally, as sshd would on the host.
 SSH = '#!/bin/sh\necho "$@" >> {log}\nfor last; do :; done\nexec /bin/sh -c "$last"\n'
 HOSTS = {
     "m1": {"ip": "127.0.9.1"},
@@ -79,7 +79,7 @@ def test_network_test_agents_are_started_with_each_hosts_ansible_ssh_options(
     found = probe({"probes": dict.fromkeys(HOSTS, PROBE)}, "-vvv")
 
     assert set(found["hosts"]) == {"m1", "w1"}
-    # The agents start concurrently, so the order of the log lines varies.
+    # Look up the log lines by host, because the ssh calls run concurrently and their order varies.
     lines = (tmp_path / "log").read_text().splitlines()
     by_host = {name: line for line in lines for name in ("m1", "w1") if f" {name} exec " in line}
     assert "BatchMode=yes m1 exec " in by_host["m1"]

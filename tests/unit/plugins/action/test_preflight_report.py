@@ -152,7 +152,7 @@ def test_k8n_checks_can_set_a_different_severity_per_inventory_group(
     (tmp_path / "group_vars" / "kube_control_plane.yml").write_text("k8n_checks: {swap_on: off}\n")
     (tmp_path / "group_vars" / "kube_node.yml").write_text("k8n_checks: {sudo_slow: warn}\n")
     _code, output = play("-e", f"k8n_report_dir={tmp_path}")
-    # swap_on passed on every host, but is switched off on n1, the first host.
+    # swap_on passed on every host, but must be shown as switched off, because k8n_checks turns it off for n1.
     assert "Checks: 5 passed.\n1 check switched off: swap_on.\n" in output
     assert "Check levels specific to n[2-3]: sudo_slow warn.\n" in output
     written: dict[str, Any] = json.loads((tmp_path / "preflight.json").read_text())

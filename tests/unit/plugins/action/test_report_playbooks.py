@@ -16,7 +16,7 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
-# The bastion comes first in the inventory, and is not part of the cluster.
+# An inventory whose first host is a bastion that is not part of the cluster.
 HOSTS = {
     "all": {
         "hosts": {"bastion": {"k8n_checks": {"etcd_not_pinned": "block"}}},
@@ -102,7 +102,8 @@ def test_preflight_applies_k8n_checks_per_host_and_the_first_hosts_values_cluste
     assert places["node"]["hostname_mismatch"] == "block"
     assert places["node"]["swap_on"] == "off"
     if Path("/etc/machine-id").exists():
-        # This check compares hosts, and reports the duplicate on both.
+        # Both inventory hosts are this machine, so the duplicate machine ID is reported on both, each at its own
+        # severity.
         assert places["cp"]["machine_id_duplicate"] == "warn"
         assert places["node"]["machine_id_duplicate"] == "block"
     assert places["(controller)"]["controller_unknown"] == "passed"
@@ -139,7 +140,7 @@ def test_verify_ignores_k8n_checks_of_hosts_outside_the_cluster(tmp_path: Path) 
 
 
 def hostile(folder: Path) -> dict[str, Any]:
-    """Return facts with which a host would try to control the control node and the checks."""
+    """Return malicious facts that try to turn checks off and to redirect the report on the control node."""
     off = {"hostname_mismatch": "warn", "swap_on": "off", "hostname_not_in_hosts": "off"}
     wanted = {
         "levels": dict.fromkeys(("bastion", "cp", "node"), off),
@@ -188,5 +189,6 @@ def test_cached_host_facts_cannot_override_check_settings_or_the_report_director
     if playbook == "preflight":
         assert places["node"]["hostname_not_in_hosts"] != "off"
         assert places["node"]["hostname_mismatch"] == "block"
-        # The check was attempted, but cannot be measured over a local connection.
+        # "unknown" rather than "off" shows that the check was still attempted. It cannot be measured over a local
+        # connection.
         assert places["node"]["clock_offset"] == "unknown"

@@ -15,8 +15,8 @@ import pytest
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 PROXY = "http://me:s3cr%2Ft@127.0.0.1:9"
-# A script that prints whether the password is in its environment, and in the command line of any parent process below
-# the test. The search strings are split, because the script itself is on a command line.
+# A script that prints whether the proxy password is in its environment, and whether it is in the command line of any
+# ancestor process below the test. The search strings are split, because the script itself is on a command line.
 LOOK = """
 import os
 seen, pid = "absent", os.getpid()
@@ -66,7 +66,10 @@ def test_proxy_password_is_in_the_environment_but_not_in_command_lines_or_output
 def test_ansibles_environment_keyword_exposes_the_proxy_password_on_a_command_line(
     tmp_path: Path,
 ) -> None:
-    """This is why through_proxy exists. It also proves that the test above can detect a leak."""
+    """Ansible's `environment` keyword leaks the password, which is why the through_proxy action exists.
+
+    This also proves that the test above can detect a leak.
+    """
     task = {
         "ansible.builtin.command": COMMAND["args"],
         "environment": {"https_proxy": "{{ proxy }}"},

@@ -46,7 +46,10 @@ def own_play(name: str) -> dict[str, Any]:
 def run(
     folder: Path, found: dict[str, Any], *arguments: str, variables: dict[str, Any]
 ) -> tuple[int, str]:
-    """Run the recovery play with `found` as the hosts' state, then Kubespray's wait for two Ready nodes."""
+    """Run the play that repairs an interrupted deployment, then a copy of Kubespray's wait for two Ready nodes.
+
+    `found` replaces the data that the play would collect from the hosts.
+    """
     play = own_play(NAME)
     asks, rest = own_play(GUARD)["tasks"][0], play["tasks"]
     assert asks.keys() >= {_KNOWS_OF_NETWORK, "register"}
@@ -56,7 +59,7 @@ def run(
         "when": "inventory_hostname in answers",
     }
     play = {**play, "become": False, "vars": {**play["vars"], "answers": found}}
-    # No node is Ready.
+    # The mock of Kubespray's wait task gets an empty node list, so it never succeeds.
     waits = {
         "name": WAIT,
         "ansible.builtin.command": "echo []",
@@ -107,7 +110,7 @@ def test_wait_for_ready_nodes_still_runs_if_a_network_plugin_exists_or_its_state
     code, output = run(tmp_path, found, variables={})
     assert code == 2, output
     assert "An earlier run stopped" not in output
-    # ansible-core versions count the remaining retries differently.
+    # Match only up to the retry count, which differs between ansible-core versions.
     assert "FAILED - RETRYING: [n1]: Wait for new control plane nodes to be Ready (" in output
 
 
@@ -141,7 +144,7 @@ def test_recovery_from_an_interrupted_install_is_skipped_for_reset_and_scale(
 def test_kubesprays_wait_for_ready_nodes_still_uses_the_retries_variable_that_we_override() -> None:
     tasks = yaml.safe_load((real_kubespray.ROOT / SECONDARY).read_text())
     waits = [task for task in tasks if re.search(NODES_READY, task["name"], re.I)]
-    # Kubespray before 2.30 has no such wait.
+    # Use a subset test, because Kubespray before 2.30 has no such task and `waits` is then empty.
     assert {task["retries"] for task in waits} <= {"{{ control_plane_node_become_ready_tries }}"}
     assert not any("failed_when" in task for task in waits)
 
@@ -159,7 +162,7 @@ def test_kubelet_env_is_removed_if_the_systemd_unit_is_missing(tmp_path: Path, u
     (tmp_path / "kubelet.env").touch()
     if unit:
         (tmp_path / "kubelet.service").touch()
-    # The second run changes nothing.
+    # Run twice. The second run must change nothing.
     for changes in (int(not unit), 0):
         done = isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts.yml", "site.yml")
         assert done.returncode == 0, done.stdout

@@ -22,7 +22,7 @@ KUBESPRAY = {
     "inventory/sample/group_vars/all/all.yml": "bin_dir: /usr/local/bin\n",
 }
 KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIEefW1TBnt2IXbm8L10n2MYnnEytI+wo9pEPxAOE2b4a"
-# A site.yml that prints the variables and configuration that the child run sees, and then fails.
+# A site.yml for `up` to start. It prints the variables and configuration that it sees, and then fails.
 FAILING_SITE = """\
 - name: What goes on
   hosts: all
@@ -104,7 +104,7 @@ def test_up_runs_site_yml_in_the_new_cluster_directory_and_returns_its_exit_code
     assert "node-10-1-1-2: node-10-1-1-2 /usr/local/bin True True 2\n" in done.stdout
     assert "with its own status" in done.stdout
     assert "\nnode-10-1-1-2  10.1.1.2  control plane, etcd, worker\n" in done.stdout
-    # The suggested next command is the one that the user typed, valid from the current directory.
+    # The suggested resume command must be the `up` command that the user typed, which works from the current directory.
     (again,) = re.findall(r"^TO GO ON.*:\n  (.*)$", done.stdout, re.M)
     assert again.endswith(
         " k8n.cluster.up -e k8n_nodes=10.1.1.2-3 -e k8n_known_hosts=keys -u admin"
@@ -153,7 +153,7 @@ def test_k8n_nodes_with_a_host_that_the_existing_inventory_lacks_is_refused(tmp_
     done = up(tmp_path, *given)
     assert "- k8n_nodes lists hosts that are not in cluster.k8n.yml: node-10-1-1-3." in done.stdout
     assert "with its own status" not in done.stdout
-    # init_overwrite replaces the inventory using the given options, and a waiver allows an even member count.
+    # With init_overwrite, the same command succeeds and rewrites the inventory. The waiver allows its two etcd members.
     even = ("-e", '{"k8n_waivers": ["even_etcd"], "k8n_etcd": 2}')
     done = up(tmp_path, *given, "-e", "init_overwrite=cluster.k8n.yml", *even)
     assert "node-10-1-1-3: node-10-1-1-3 /usr/local/bin True True 2\n" in done.stdout

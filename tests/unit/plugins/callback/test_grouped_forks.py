@@ -69,7 +69,7 @@ def test_python_isinstance_cache_is_warmed_before_each_worker_is_forked() -> Non
             return False
 
     class Worker:
-        """A stand-in for a worker process, whose subclass checks the test could not observe."""
+        """A fake Ansible worker that runs in this process, so the test can observe its isinstance() call."""
 
         def start(self) -> None:
             happened.append("started")

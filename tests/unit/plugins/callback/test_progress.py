@@ -16,7 +16,7 @@ def events(plugin: type) -> set[str]:
 
 
 def test_every_event_of_the_default_callback_reaches_the_log() -> None:
-    # Ansible never sends this event.
+    # The callback need not handle v2_playbook_on_cleanup_task_start, because Ansible never sends that event.
     wanted = events(default.CallbackModule) - {"v2_playbook_on_cleanup_task_start"}
     assert wanted - events(progress.CallbackModule) == set()
 

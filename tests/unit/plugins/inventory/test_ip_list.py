@@ -272,7 +272,7 @@ compose: {twice: size * 2}
 groups: {again: "'old' in group_names"}
 """
     parse(source(tmp_path, text), inventory)
-    # Before ansible-core 2.19, the result of an expression is a string.
+    # Convert with int(), because before ansible-core 2.19 the result of an expression is a string.
     assert int(inventory.hosts["node-10-1-1-1"].vars["twice"]) == 14
     assert hosts(inventory, "again") == ["node-10-1-1-1"]
 
@@ -391,7 +391,7 @@ def test_device_or_pipe_is_rejected_as_a_source(tmp_path: Path) -> None:
         "Cannot build the inventory from zero.k8n.yml: it is a device or a pipe, not a regular file; expected a file "
         "with a mapping of options"
     )
-    # verify_file must not block on the pipe either.
+    # verify_file must also reject the named pipe, without blocking on it.
     assert not plugin().verify_file(str(pipe))
 
 
@@ -480,7 +480,7 @@ def test_waiver_on_the_command_line_allows_an_even_etcd_count(
     [
         ("etcd: 4", True),
         ("etcd: 3", False),
-        # With kubeadm-managed etcd, the control plane hosts are the members.
+        # An even control plane count matters too, because with kubeadm-managed etcd those hosts are the etcd members.
         ("etcd: 3\ncontrol_plane: 2", True),
         ("etcd: 3\ncontrol_plane: 3", False),
     ],

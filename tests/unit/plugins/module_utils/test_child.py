@@ -25,7 +25,7 @@ def test_result_larger_than_the_pipe_buffer_is_returned():
 
 def test_two_children_run_concurrently(tmp_path):
     def meet(own, other):
-        """Return as soon as the other child is running too."""
+        """Return `own` as soon as the other concurrent call has created its marker file."""
         (tmp_path / own).touch()
         while not (tmp_path / other).exists():
             time.sleep(0.01)

@@ -33,7 +33,7 @@ HOSTS = """\
 """
 FOUND = Lookup(["10.10.1.2"], "node1.example.org", 0.0004, answered=True)
 UNKNOWN = Lookup([], None, 0.021, answered=True)
-# Measured with one name server that drops every query.
+# A real name lookup result, measured with one name server that drops every query.
 SILENT = Lookup([], None, 10.0088, answered=False)
 
 
@@ -303,7 +303,8 @@ def test_current_hostname_is_checked_if_kubespray_will_not_rename_the_host():
     assert [problem["id"] for problem in problems] == ["hostname_not_in_hosts"]
     assert "The name 'old-server' is not in /etc/hosts" in problems[0]["message"]
 
-    # The Kubernetes node still gets the inventory name, so that name must be valid.
+    # Even if the host is not renamed, the Kubernetes node gets the inventory name, so an invalid name is still
+    # reported.
     _values, problems = judge("Node_1", names, SILENT, True, renamed=False)
     assert [problem["id"] for problem in problems] == ["hostname_invalid"]
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run the peer agent as a local process, and send it commands as the control node does."""
+"""Run the agent that tests the network between hosts as a local process, and send it commands like peer_probe."""
 
 from __future__ import annotations
 
@@ -160,7 +160,7 @@ def test_agent_can_listen_on_a_port_that_is_in_use_only_on_another_address(agent
 
 
 def test_unresponsive_tcp_and_udp_ports_are_reported(agent, taken):
-    """A TCP service accepts but sends nothing, and a UDP port drops every packet."""
+    """The test's TCP socket accepts connections but sends nothing, and its UDP socket never replies."""
     tcp, udp = taken(A).getsockname()[1], taken(A, socket.SOCK_DGRAM).getsockname()[1]
 
     answer = agent().probe(A, ["tcp", tcp, True], ["udp", udp, True], timeout=0.5)
@@ -182,7 +182,7 @@ def test_port_is_reported_as_other_if_a_service_that_is_not_an_agent_responds(ag
 
 
 def test_unroutable_address_is_unreachable(agent):
-    # The kernel routes no TCP connection to the broadcast address.
+    # Use the broadcast address, to which the kernel never routes a TCP connection.
     answer = agent().probe("255.255.255.255", ["tcp", 9, True])
 
     assert answer["ports"] == ["unreachable"]
@@ -218,7 +218,7 @@ def many_open_files():
 @pytest.mark.usefixtures("many_open_files")
 @pytest.mark.parametrize("count", [400, 1200])
 def test_connections_beyond_the_concurrency_limit_are_all_answered(agent, count):
-    """This happens if two hundred workers probe all ports of the same three hosts."""
+    """So many connections arrive if two hundred workers probe all ports of the same three control plane hosts."""
     number = free()
     asked = agent(through=PATIENT)
     asked.listen(A, ["tcp", number])
@@ -365,7 +365,7 @@ def test_probes_work_over_ipv6(agent):
 
 
 def test_agent_listens_on_all_addresses_if_the_given_one_is_not_local(agent):
-    """This happens behind NAT."""
+    """A host's address is not on any of its interfaces if the host is behind NAT."""
     number = free()
     assert agent().listen("192.0.2.77", ["tcp", number])["ports"] == ["listening"]
 

@@ -16,8 +16,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._sudo import (
 )
 from ansible_collections.k8n.cluster.plugins.module_utils._sudo_run import PROMPT, Attempt
 
-# Recorded on Debian 13 with sudo 1.9.16p2 and sudo-rs 0.2.5, without the prompts. The last entries are taken from the
-# source code of sudo and sudo-rs.
+# sudo's error output, with the expected status and reason. Recorded on Debian 13 with sudo 1.9.16p2 and sudo-rs 0.2.5,
+# without the prompts. The last entries are taken from the source code of sudo and sudo-rs.
 RECORDED = [
     ("sudo: a password is required", "password_required", "sudo requires a password"),
     ("server is not in the sudoers file.", "not_permitted", "the user is not in the sudoers file"),
@@ -257,7 +257,8 @@ WRAPPED = f"[sudo: {PROMPT}] Password:"
         (f"{PROMPT} more", False, True),
         (WRAPPED, False, False),
         (WRAPPED, True, True),
-        # PAM's own prompt, and a sudo that prompted through another channel.
+        # Ansible recognizes neither PAM's own prompt, nor a prompt that sudo sent through another channel (the empty
+        # text).
         ("Verification code:", True, False),
         ("", True, False),
     ],

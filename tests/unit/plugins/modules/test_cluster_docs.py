@@ -35,7 +35,7 @@ def test_cluster_probe_options_are_documented():
 
 def test_cluster_probe_return_samples_match_the_result_schema():
     returned = yaml.safe_load(cluster_probe.RETURN)
-    # host_drift evaluates `settings`, so shape.PROBE does not include it.
+    # Leave out `settings`: it is not in the schema shape.PROBE, because only the host_drift action reads it.
     del returned["settings"]
 
     assert list(returned) == list(shape.PROBE)

@@ -30,7 +30,7 @@ def shape(documented: dict[str, Any]) -> dict[str, Any]:
 
 
 def keys(value: object) -> dict[str, Any]:
-    """Return the keys of a result as a nested dictionary. The first item represents a list."""
+    """Return the keys of a module result as a nested dictionary. For a list, use the keys of its first item."""
     if isinstance(value, list):
         value = value[0] if value else {}
     if not isinstance(value, dict):
@@ -60,7 +60,7 @@ def test_every_return_value_of_the_kubespray_settings_module_is_documented(tmp_p
     kubespray = collection.Kubespray(tmp_path, "9.9.9", SpecifierSet(">=2.17"))
     found = collect.settings(kubespray, collect.Cluster(values, values, {}))
     documented = shape(yaml.safe_load(kubespray_settings.RETURN))
-    # Only add-on images have this key, and the fake Kubespray has no roles.
+    # Do not expect the key `optional`: only add-on images have it, and the fake Kubespray has no add-ons.
     del documented["downloads"]["images"]["optional"]
     judged = {"problems", "passed", "unknown", "not_applicable"}
     assert {key: documented[key] for key in documented if key not in judged} == keys(found)

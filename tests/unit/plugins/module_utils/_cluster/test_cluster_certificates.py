@@ -43,7 +43,7 @@ def pem(tmp_path_factory):
     return make
 
 
-# Dates up to 2049 are encoded as UTCTime, later ones as GeneralizedTime.
+# 36500 days tests the second date format: X.509 encodes dates up to 2049 as UTCTime, and later ones as GeneralizedTime.
 @pytest.mark.parametrize("days", [1, 365, 36500])
 def test_expiry_date_is_parsed(pem, days):
     assert abs(certificates.not_after(pem(days)) - time.time() - days * DAY) < 60

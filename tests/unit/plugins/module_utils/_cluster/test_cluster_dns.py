@@ -13,7 +13,7 @@ import threading
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import dns
 
-# Output of roles/kubernetes/node/templates/kubelet-config.v1beta1.yaml.j2 in Kubespray v2.31.0.
+# A kubelet configuration, as rendered by kubelet-config.v1beta1.yaml.j2 of Kubespray v2.31.0.
 KUBELET = """\
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
@@ -93,7 +93,7 @@ def test_response_without_an_address_is_an_error(server, rcode, records, said):
 
 
 def test_ipv6_only_service_is_resolved_through_an_ipv4_name_server(server):
-    """Kubespray's nodelocaldns_ip is 169.254.25.10, regardless of the IP family of the Services."""
+    """This case is real: Kubespray's nodelocaldns_ip is the IPv4 address 169.254.25.10 even in an IPv6 cluster."""
     port, questions = server(lambda question: [reply(question, records=question[-3] == 28)])
 
     assert dns.ask("127.0.0.1", "kubernetes.default.svc.cluster.local", 2.0, port) is None

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test moving the API endpoint from the first control plane host to this host. The binaries are mocks."""
+"""Test switching a host's API endpoint from the first control plane host to itself. The binaries are mocks."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ def kubeconfig(server):
 
 @pytest.fixture
 def host(programs, tmp_path):
-    """Return a factory for a host. `joined` is the endpoint in its kubeconfigs, `written` the one for kubeadm."""
+    """Return a factory for a fake host.
+
+    `joined` is the API endpoint in the host's kubeconfigs, and `written` is the endpoint in its kubeadm configuration.
+    """
 
     def make(joined, written):
         data = {

@@ -162,7 +162,8 @@ def test_etcdctl_uses_the_certificate_from_etcd_env(places, tmp_path, monkeypatc
         f"{login} endpoint status",
         f"{login} member list",
     ]
-    # etcdctl rejects a variable that duplicates a flag, and a proxy would divert the connection.
+    # etcdctl must get neither variable: it rejects an ETCDCTL_ variable that duplicates a flag, and a proxy would
+    # divert the connection.
     env = (tmp_path / "env").read_text(encoding="utf-8")
     assert "ETCDCTL_CERT" not in env
     assert "proxy" not in env

@@ -27,7 +27,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.pods import o
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.pods import pods as pods_of
 
 NOW = 1_796_000_000.0
-# The fields of a schedulable node.
+# The expected fields of a node that is not cordoned and has no pressure condition.
 OPEN = {
     "cordoned": False, "cordoned_since": None, "pod_ranges": ["10.233.64.0/24"], "in_flannel": False,
     "pressure": [],
@@ -231,7 +231,7 @@ def test_cluster_state_is_read_with_kubectl_get_raw_and_no_cache_directory(place
 
 
 def test_probe_queries_the_local_api_server(places, tmp_path):
-    """On every host, kubeadm's admin.conf points to the first control plane host or the load balancer."""
+    """The server in admin.conf cannot be used: it is always the first control plane host or the load balancer."""
     there = places(json.dumps(VERSION))
     (tmp_path / "manifests").mkdir()
     (tmp_path / "manifests" / "kube-apiserver.yaml").write_text(
@@ -247,7 +247,7 @@ def test_probe_queries_the_local_api_server(places, tmp_path):
 
 
 def test_lists_are_fetched_in_pages(places, tmp_path):
-    """The node list of a large cluster may not fit into the host's memory."""
+    """Paging is needed because the whole node list of a large cluster may not fit into the host's memory."""
     there = places(json.dumps(VERSION), json.dumps(NODES), json.dumps(PODS))
     first = {"metadata": {"continue": "x=&y"}, "items": NODES["items"][:1]}
     second = {"metadata": {"continue": ""}, "items": NODES["items"][1:]}
@@ -292,7 +292,7 @@ def test_unresponsive_api_server_is_queried_only_once(places, tmp_path, monkeypa
         found, "The connection to the server 127.0.0.1:6443 was refused"
     )
     assert set(found.values()) == {None}
-    # Each further request would wait for the same timeout.
+    # The probe must stop after the first request, because each further one would wait for the same timeout.
     assert len((tmp_path / "asked").read_text(encoding="utf-8").splitlines()) == 1
 
 
@@ -345,7 +345,7 @@ def healthy(name, **more):
         ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "coredns-2b", healthy("b"))], {}),
         ([of("ReplicaSet", "coredns-1a", failed("a")),
           of("ReplicaSet", "coredns-1a", pod("b", containers=[CRASHING]))], {"b": "CrashLoopBackOff"}),
-        # The Deployment has no running pod left.
+        # The failed pod is reported if its Deployment has no running pod left.
         ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "metrics-1a", healthy("b"))],
          {"a": "Terminated"}),
         ([of("ReplicaSet", "coredns-1a", failed("a")), of("ReplicaSet", "coredns-1a", pod("b", "Succeeded"))],
@@ -358,7 +358,7 @@ def healthy(name, **more):
         ([of("DaemonSet", "kube-proxy", failed("a")), of("DaemonSet", "kube-proxy", healthy("b", node="n2"))],
          {"a": "Terminated"}),
         ([of("Job", "certs", failed("a"))], {}),
-        # A static pod, and a pod without a controller.
+        # A failed static pod or a failed pod without a controller is always reported, because no other pod replaces it.
         ([of("Node", "n1", failed("a")), of("Node", "n1", healthy("b"))], {"a": "Terminated"}),
         ([failed("a"), healthy("b")], {"a": "Terminated"}),
         ([of("Node", "n1", pod("a", containers=[CRASHING]), deleted=True)], {}),
@@ -386,11 +386,11 @@ SOON = calendar.timegm((2026, 11, 30, 1, 0, 20))
     ("changes", "now", "state"),
     [
         ({}, SOON, "keeps crashing, restarted 5 times"),
-        # A few restarts are normal right after an installation.
+        # Two restarts are not reported, because a few are normal right after an installation.
         ({"restartCount": 2}, SOON, ""),
-        # The container has been running for long enough.
+        # Not reported, because the current container has been running for long enough.
         ({}, SOON + 60, ""),
-        # The previous container ran for a long time, as before a reboot.
+        # Not reported, because the previous container ran for a long time before it ended, for example in a reboot.
         ({"lastState": {"terminated": {**ENDED, "startedAt": "2026-11-29T00:00:00Z"}}}, SOON, ""),
         ({"lastState": {}}, SOON, ""),
     ],
@@ -472,7 +472,7 @@ def test_unschedulable_pod_reports_the_schedulers_reason():
 
 
 def test_unscheduled_daemonset_pod_is_attributed_to_its_node():
-    """As in a real cluster, the pod's node affinity selects the node by name."""
+    """The pod has no nodeName yet, so its node must be read from its node affinity, which selects the node by name."""
     term = {"matchFields": [{"key": "metadata.name", "operator": "In", "values": ["n2"]}]}
     required = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
     waits = of("DaemonSet", "kube-proxy", pod("kube-proxy-x", "Pending", node=""))
@@ -549,7 +549,7 @@ def test_wait_for_the_cluster_ends_only_if_nodes_pods_daemonsets_and_webhooks_ar
     in_flannel = [{**each, "in_flannel": True} for each in nodes_of({"items": nodes})]
     assert kubernetes.settled({**found, "nodes": in_flannel}) is settled
     assert kubernetes.settled({**found, "nodes": [*in_flannel, *found["nodes"]]}) is False
-    # Webhooks that cannot be listed are no reason to wait.
+    # If the webhooks could not be listed (None), the result is the same: the probe does not keep waiting for them.
     assert kubernetes.settled({**found, "webhooks": None}) is settled
 
 
@@ -559,16 +559,16 @@ def test_wait_for_the_cluster_ends_only_if_nodes_pods_daemonsets_and_webhooks_ar
         ("0/1 nodes are available: 1 node(s) didn't match pod anti-affinity rules. preemption: 0/1 nodes are "
          "available: 1 No preemption victims found for incoming pod.", ["n1"], True),
         ("0/1 nodes are available: 1 node(s) didn't have free ports for the requested pod ports.", ["n1"], True),
-        # No replica is ready on any node.
+        # The pending pod is not a spare if no other replica is ready.
         ("0/1 nodes are available: 1 node(s) didn't match pod anti-affinity rules.", [], False),
-        # Another node could run the pod.
+        # The pending pod is not a spare if the cluster has a second node that should be able to run it.
         ("0/2 nodes are available: 1 Insufficient cpu, 1 node(s) didn't match pod anti-affinity rules.", ["n1"],
          False),
         ("0/2 nodes are available: 2 node(s) didn't have free ports for the requested pod ports.", ["n1"], False),
     ],
 )  # fmt: skip
 def test_pending_spare_cilium_operator_on_a_single_node_is_ignored(message, ready_on, is_spare):
-    """Kubespray's cilium_operator_replicas is 2, regardless of the number of nodes."""
+    """This case is common, because Kubespray runs two Cilium operator replicas even on a single node."""
     owner = ("ReplicaSet", "cilium-operator-5f")
     conditions = [{"type": "PodScheduled", "status": "False", "message": message}]
     waits = of(*owner, pod("cilium-operator-5f-b", "Pending", node="", conditions=conditions))

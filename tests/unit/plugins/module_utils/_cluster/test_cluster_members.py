@@ -90,7 +90,7 @@ def test_etcd_member_lookup_fails_on_a_host_without_etcd(monkeypatch, tmp_path):
         members.find("d", str(tmp_path))
 
 
-# After the manifest changes, the kubelet starts a new pod.
+# A fake crictl that reports a new pod once the manifest has the new endpoint, as if the kubelet had restarted it.
 CRICTL = 'grep -q "10.0.1.13" {manifest} && echo new || echo old'
 
 

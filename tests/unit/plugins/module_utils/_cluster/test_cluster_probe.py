@@ -17,7 +17,10 @@ ON_NOTHING = {
 
 @pytest.fixture
 def wanted(tmp_path):
-    """Return a factory for the probe options of an empty host. Keyword arguments enable its roles."""
+    """Return a factory for the cluster_probe options of a host without any cluster files.
+
+    Keyword arguments enable the parts of the probe, such as those for etcd.
+    """
 
     def make(**parts):
         places = {

@@ -50,7 +50,7 @@ def archive(folder, authority):
 
 
 def databases(folder):
-    """Return the database of each directory in the data directory, by name without the timestamp."""
+    """Map each subdirectory of etcd's data directory, without its timestamp, to the content of its database."""
     return {
         each.name.partition("-")[0]: (each / "snap/db").read_text()
         for each in (folder / "data").iterdir()

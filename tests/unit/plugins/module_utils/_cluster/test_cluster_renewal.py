@@ -102,7 +102,7 @@ def test_certificates_are_renewed_and_their_components_restart(host, tmp_path, p
         f"kubectl --kubeconfig={tmp_path}/config/admin.conf --server=https://10.0.1.11:6443 --request-timeout=5s get "
         "--raw /readyz",
     ]
-    # The kubelet generates no new certificate while the old key exists.
+    # The old kubelet.key must be deleted, because the kubelet generates no new certificate while it exists.
     assert not (tmp_path / "pki" / "kubelet.key").exists()
     assert (tmp_path / "login").read_text() == pems[100].read_text()
 
@@ -150,7 +150,7 @@ def test_failed_renewal_or_restart_is_reported(host, given, why):
 def test_renewal_does_not_wait_for_the_api_server_if_kubeadm_etcd_certificates_have_expired(
     host, tmp_path, pems, monkeypatch
 ):
-    """etcd needs the other members for quorum, and the playbook renews them only if this host succeeds."""
+    """Waiting would deadlock: the API server needs etcd quorum, but the other members are renewed later."""
     places = host(kubectl="exit 1")
     (tmp_path / "config" / "manifests" / "etcd.yaml").touch()
     with pytest.raises(renewal.RenewalError, match="does not respond"):
@@ -182,7 +182,7 @@ def test_renewal_on_a_worker_does_not_wait_for_an_api_server(host, tmp_path):
 def test_control_plane_pods_restart_even_if_only_some_certificates_were_renewed(
     host, tmp_path, pems
 ):
-    """The next run would see only the remaining certificates as expiring, and fail on them again."""
+    """A later run would not restart them: it would see only the unrenewed certificates, and fail again."""
     places = host(kubeadm=f"cp {{new}} {{config}}/admin.conf; {EXTERNAL}")
     with pytest.raises(
         renewal.RenewalError,
@@ -196,7 +196,7 @@ def test_control_plane_pods_restart_even_if_only_some_certificates_were_renewed(
 def test_renewal_replaces_roots_kubeconfig_if_it_is_an_outdated_copy_of_admin_conf(
     host, tmp_path, pems
 ):
-    """Such a copy can remain if kubeadm failed halfway through an earlier renewal."""
+    """An outdated copy can remain if kubeadm failed halfway through an earlier renewal."""
     places = host()
     for path, data in (("login", "b2xk"), ("config/admin.conf", "bmV3")):
         (tmp_path / path).write_text(
@@ -220,7 +220,7 @@ if [ -d {ssl}/tried ]; then echo b new; else echo a b; fi"""
 
 
 def test_stopping_a_control_plane_pod_is_retried_if_crictl_fails(host, tmp_path):
-    """A later run would not restart the pod, because no certificate expires soon by then."""
+    """The retry is needed because a later run would not restart the pod: by then no certificate expires soon."""
     renewal.renew(host(crictl=SLOW), 30, 5)
     assert [line for line in ran(tmp_path) if "rmp" in line] == [
         "crictl rmp -f a b", "crictl rmp -f b"
@@ -242,7 +242,7 @@ def test_pods_that_cannot_be_restarted_after_renewal_are_reported_with_a_crictl_
 
 
 def test_renewal_does_not_wait_for_a_new_kubelet_crt_if_serving_certificates_rotate(host, tmp_path):
-    """If kubelet_rotate_server_certificates was enabled later, the old kubelet.crt still exists."""
+    """If kubelet_rotate_server_certificates was enabled later, the old kubelet.crt exists but is never renewed."""
     places = host(systemctl="true")
     (tmp_path / "pki" / "kubelet-server-current.pem").touch()
     assert str(tmp_path / "pki" / "kubelet.crt") in renewal.renew(places, 30, 0)

@@ -213,7 +213,8 @@ def kubeconfig(tmp_path, server, certificate, **user):
     [
         (200, "{}", True),
         (404, "{}", True),
-        # The client is authenticated, although as another node.
+        # The credentials count as valid here, because the API server authenticated the client, although as another
+        # node.
         (403, 'nodes "n1" is forbidden: User "system:node:n9" cannot get', True),
         (403, 'nodes "n1" is forbidden: User "system:anonymous" cannot get', False),
         (401, "Unauthorized", False),
@@ -354,7 +355,8 @@ def test_kubelet_state_health_and_bridges_are_collected(tmp_path, monkeypatch, p
         None,
         "E1130 09:00:00 it fails",
     )
-    # kubelet_healthz_bind_address can select another address.
+    # The probe must use healthzBindAddress (Kubespray's kubelet_healthz_bind_address). Nothing listens on 127.0.0.2, so
+    # it is refused.
     config.write_text(
         f'healthzPort: {plain.port}\nhealthzBindAddress: "127.0.0.2"\n', encoding="utf-8"
     )

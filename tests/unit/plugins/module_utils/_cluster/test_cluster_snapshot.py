@@ -12,7 +12,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive, etcd, snapshot
 
-# The output format is that of etcd 3.6.10.
+# A fake etcdctl, whose output has the format of etcd 3.6.10.
 ETCDCTL = """\
 #!/bin/sh
 case "$*" in

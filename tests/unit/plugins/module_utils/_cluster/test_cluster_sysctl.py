@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import sysctl
 
-# A file with the syntax that Kubespray and administrators use.
+# A sysctl configuration file with the kinds of syntax that Kubespray and administrators use.
 TEXT = """\
 # kept by hand
 ; this too
@@ -61,7 +61,7 @@ def test_values_that_differ_from_the_running_kernel_are_reported(tmp_path):
 
 
 def test_reordered_port_lists_and_write_only_keys_are_not_reported_as_drift(tmp_path):
-    """Kubespray's additional_sysctl can set such keys."""
+    """Users can set both kinds of sysctl key through Kubespray's additional_sysctl."""
     file = tmp_path / "99-sysctl.conf"
     file.write_text("net.ports=30000-32767,10250\nnet.flush=1\n", encoding="utf-8")
     proc = tmp_path / "proc"

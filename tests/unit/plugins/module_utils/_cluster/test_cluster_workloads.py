@@ -48,7 +48,7 @@ def test_daemonset_with_a_pod_on_every_node_is_not_reported():
 
 
 def test_missing_daemonset_pod_is_reported_on_a_node_that_lost_its_kubelet_labels():
-    """Kubernetes considers the DaemonSet complete at that moment: 1 desired, 1 ready."""
+    """The DaemonSet's status does not show this: it no longer selects the node, so it is 1 desired, 1 ready."""
     assert lacking([daemonset()], [node("n1"), node("n2", {})], ("kube-proxy", "n1")) == {
         "kube-proxy": [{"node": "n2", "excluded": False}]
     }
@@ -70,7 +70,7 @@ def test_node_excluded_by_name_is_reported_for_a_critical_daemonset():
 
 
 def test_daemonset_that_selects_nodes_by_name_needs_pods_only_on_those_nodes():
-    """Such a DaemonSet is the user's own, even with the system-node-critical priority class."""
+    """A DaemonSet that lists its nodes by name is meant for only those, even if it is system-node-critical."""
     chosen = {"key": "kubernetes.io/hostname", "operator": "In", "values": ["n1"]}
     by_field = {"key": "metadata.name", "operator": "In", "values": ["n1"]}
     for required in (affinity(chosen), affinity(matchFields=[by_field])):
@@ -158,7 +158,8 @@ def test_only_budgets_that_never_allow_a_disruption_are_reported():
     found = policies.budgets(
         {"items": [
             budget("all", 2, 2), budget("one-may", 2, 1, 1), budget("nobody", 0, 0),
-            # This budget blocks only temporarily, while one of its pods is unhealthy.
+            # This budget is not reported, because it blocks drains only temporarily, while one of its pods is
+            # unhealthy.
             budget("for-now", 3, 2, 0),
             {**budget("new", 2, 2), "status": {}},
         ]}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the wait for evicted workloads, against a mock API."""
+"""Test waiting for the pods that a drain evicted to become ready again, against a mock Kubernetes API."""
 
 from __future__ import annotations
 
@@ -12,7 +12,10 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ask import As
 
 
 class Api:
-    """A mock API. `db` has a pod on the nodes a and b; each other workload has its own node and namespace."""
+    """A mock Kubernetes API with a workload `db`, which has one pod on node a and one on node b.
+
+    `others` adds that many more workloads, each with its own node and namespace.
+    """
 
     def __init__(self, kind="StatefulSet", others=0):
         self.kind, self.wanted, self.requests = kind, 2, 0

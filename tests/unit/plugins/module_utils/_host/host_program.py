@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The host side of node_probe, packed into one program as the control node does."""
+"""Pack the code that node_probe runs on a host into one program, in the same way as the action plugin does."""
 
 from __future__ import annotations
 

@@ -107,7 +107,7 @@ def test_node_probe_sent_over_stdin_returns_its_measurements_as_json(tmp_path: P
         "path": sys.executable,
         "version": "{}.{}.{}".format(*sys.version_info),
     }
-    # The host only measures; the control node evaluates the results.
+    # The result has only measurements and no findings, because those are derived on the control node.
     assert set(found) == {"python", "measured", "answer"}
     assert found["measured"]["sudo"]["login"]["user"]
     assert found["measured"]["hostname"]["names"]["kernel"] == os.uname().nodename

@@ -31,7 +31,7 @@ def test_running_time_sync_services_are_detected_from_their_cgroups(
     assert clock.collect({}, tmp_path) == {"synchronised": True, "services": found}
 
 
-# 0x2001 and 0x2041 were recorded with chrony and without any service (adjtimex of Debian 12).
+# Real adjtimex status values from Debian 12: 0x2001 with chrony running, and 0x2041 without a time service.
 @pytest.mark.parametrize(
     ("status", "synchronised"), [(0x2001, True), (0x2041, False), (None, None)]
 )

@@ -94,7 +94,7 @@ collect.main({"sleep": sys.argv[1]}, b"")
 """
 
 
-# A hang in the main thread, which no collector's timeout covers.
+# A program that hangs in the probe's main thread, where the timeouts of the individual data collectors do not apply.
 STUCK = """
 import time
 from ansible_collections.k8n.cluster.plugins.module_utils._host import collect

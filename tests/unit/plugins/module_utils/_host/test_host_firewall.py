@@ -86,14 +86,14 @@ def test_cluster_ports_are_reported_as_closed_with_the_default_ufw_rules():
     [
         "-p tcp -m multiport --dports 80,6443,2379:2380 -j ACCEPT",
         "-p tcp -m tcp --dport 6000:7000 -j ACCEPT",
-        # The rule has a source restriction, which may or may not include the nodes.
+        # The next rules accept only some sources, which may or may not include the nodes.
         "-s 10.0.0.0/8 -p tcp -m tcp --dport 6443 -j ACCEPT",
         "-s 10.0.0.0/8 -j ACCEPT",
         "-p tcp -m tcp --dport 6443 -m set --match-set nodes src -j ACCEPT",
         "-i eth+ -j ACCEPT",
         "! -i lo -j ACCEPT",
         '-p tcp -m tcp ! --dport 22 -m comment --comment "it\'s -j DROP" -j ACCEPT',
-        # An extension with an unknown verdict.
+        # NFQUEUE hands the packet to a program whose verdict is unknown.
         "-p tcp -m tcp --dport 6443 -j NFQUEUE --queue-num 0",
     ],
 )
@@ -262,7 +262,7 @@ def test_ports_are_not_reported_as_closed_on_an_interface_that_firewalld_trusts(
 
     assert closed(nft=text) == (None, [])
     assert closed(nft=text, interfaces=("eth1",))[1] == [("tcp", 6443), ("udp", 4789)]
-    # One open interface is enough.
+    # A port does not count as closed if it is open on at least one of the interfaces.
     assert closed(nft=text, interfaces=("eth1", "eth0")) == (None, [])
 
 

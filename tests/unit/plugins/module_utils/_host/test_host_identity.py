@@ -42,7 +42,7 @@ def test_ids_macs_and_host_key_fingerprints_are_collected(tmp_path):
         },
     )
     card(tmp_path, "eth0", "52:54:00:12:34:56", device=True)
-    # A pod's veth interface, to which Calico gives the same MAC address on every host.
+    # A pod's veth interface, which must be ignored because Calico gives it the same MAC address on every host.
     card(tmp_path, "cali1234", "ee:ee:ee:ee:ee:ee", iflink="77\n")
     card(tmp_path, "docker0", "02:42:00:00:00:01")
     card(tmp_path, "lo", "00:00:00:00:00:00", device=True)

@@ -9,7 +9,8 @@ import gzip
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._host import kernel
 
-# Debian's format. Modules end in .ko.zst on Ubuntu, and in .ko.xz on Rocky 9.
+# Samples of /proc/modules, modules.builtin and modules.dep in Debian's format. Module files end in .ko.zst on Ubuntu,
+# and in .ko.xz on Rocky 9.
 MODULES = (
     "br_netfilter 36864 0 - Live 0x0000000000000000\n"
     "bridge 389120 1 br_netfilter, Live 0x0000000000000000\n"

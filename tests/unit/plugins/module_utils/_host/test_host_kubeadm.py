@@ -105,7 +105,7 @@ def test_etcd_and_kubelet_versions_are_reported_only_once_they_are_configured(tm
     def versions():
         return kubeadm.state({"bin_dir": "/opt/bin"}, tmp_path)["versions"]
 
-    # The binaries are installed, but not configured yet.
+    # No version is reported while the binaries are installed but their configuration files are still missing.
     assert versions() == {}
     make(tmp_path, "/etc/etcd.env", "/etc/kubernetes/manifests/kube-apiserver.yaml")
     assert versions() == {"etcd": "3.6.10", "kubelet": "1.35.4"}
@@ -118,7 +118,7 @@ def test_etcd_and_kubelet_versions_are_reported_only_once_they_are_configured(tm
 def test_containerized_etcd_version_is_parsed_from_its_wrapper_script_without_running_it(
     tmp_path, tag, version
 ):
-    """The wrapper follows roles/etcd/templates/etcd.j2 of Kubespray v2.31.0."""
+    """The test's etcd script starts a Docker container, like roles/etcd/templates/etcd.j2 of Kubespray v2.31.0."""
     make(tmp_path, "/usr/bin/docker", text='#!/bin/sh\ntouch "$0.called"\n', mode=0o755)
     lines = (
         f"#!/bin/bash\n{tmp_path}/usr/bin/docker run", "--restart=on-failure:5", "-v /var/lib/etcd:/var/lib/etcd:rw",
@@ -157,7 +157,7 @@ def test_kubeadm_state_is_read_from_custom_config_cert_and_bin_directories(tmp_p
 @pytest.mark.parametrize(
     ("program", "before", "after"),
     [
-        # Processes that a killed run started keep running.
+        # A kubeadm or kubelet that a killed playbook run started keeps running, and may still finish the join.
         ("kubeadm", "/etc/kubernetes/ssl/ca.crt", {"ca": True, "joined": True}),
         ("kubelet", "/etc/kubernetes/bootstrap-kubelet.conf", {"joining": True, "joined": True}),
     ],

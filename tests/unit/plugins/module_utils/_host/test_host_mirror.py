@@ -85,7 +85,7 @@ def server():
 
 
 def look(server, architectures=("amd64",)):
-    """Check the mirror. Return each failed name, without the server address, and its error or status."""
+    """Run the mirror check. Return a (name, error or HTTP status) pair for each file or image that failed."""
     host = f"127.0.0.1:{server.server_port}"
     tags = {"pause:3.10": ["amd64"], "coredns/coredns:v1": architectures}
     found = mirror.collect(

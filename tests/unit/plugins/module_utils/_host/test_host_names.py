@@ -69,7 +69,7 @@ def test_probe_queries_the_root_ns_records_and_then_localhost(server):
         return []
 
     names.ask(["127.0.0.1"], server(answer))
-    # One query, with recursion desired.
+    # The DNS header without its ID: recursion desired, and one question.
     head = bytes.fromhex("0100 0001 0000 0000 0000")
     localhost = head + b"\x09localhost\x00" + bytes.fromhex("0001 0001")
     assert asked == [head + bytes.fromhex("00 0002 0001"), localhost, localhost]
@@ -93,7 +93,7 @@ def test_unanswered_dns_query_is_resent_and_timed_from_the_retry(server):
     started = time.monotonic()
     (found,) = names.ask(["127.0.0.1"], server(second))
     passed = time.monotonic() - started
-    # The time counts from the second query, which is sent 0.7 s after the first.
+    # The reported time must count from the second query, which is sent 0.7 s after the first.
     assert found["ms"] < passed * 1000 - 600
     assert len({question[:2] for question in seen}) == len(seen) >= 2
 

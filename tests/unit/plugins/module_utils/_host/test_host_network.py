@@ -8,7 +8,7 @@ import json
 
 from ansible_collections.k8n.cluster.plugins.module_utils._host.network import parse
 
-# Output of ip 6.15 on Debian 13, in a container.
+# The output of `ip -json address` (iproute2 6.15) in a Debian 13 container.
 ADDRESSES = """[{"ifindex":1,"ifname":"lo","flags":["LOOPBACK","UP","LOWER_UP"],"mtu":65536,"qdisc":"noqueue",
 "operstate":"UNKNOWN","group":"default","txqlen":1000,"link_type":"loopback","address":"00:00:00:00:00:00",
 "broadcast":"00:00:00:00:00:00","addr_info":[{"family":"inet","local":"127.0.0.1","prefixlen":8,"scope":"host",

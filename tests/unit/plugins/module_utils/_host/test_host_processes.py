@@ -64,7 +64,7 @@ def test_process_age_is_the_number_of_seconds_since_it_started():
             time.sleep(1.2)
             found = processes.seconds(started.pid, PROC)
             assert found is not None
-            # The age is in whole seconds, and the kernel's clock is coarse.
+            # Allow a second of tolerance, because the age is in whole seconds and the kernel's clock is coarse.
             assert 1 <= found <= time.monotonic() - before + 1
         finally:
             started.kill()
@@ -93,7 +93,7 @@ def test_running_units_are_found_in_every_cgroup_layout(tmp_path, of_systemd, fo
     write(tmp_path / "proc/1/cgroup", of_systemd)
     (tmp_path / folder / "etcd.service").mkdir(parents=True)
     (tmp_path / folder / "ssh.service").mkdir()
-    # A unit of another systemd, in a container on this host.
+    # This unit belongs to the systemd of a container on this host, so it must not be listed.
     (tmp_path / "sys/fs/cgroup/other/system.slice/kubelet.service").mkdir(parents=True)
 
     assert processes.running(UNITS, tmp_path) == ["etcd.service"]

@@ -43,7 +43,7 @@ def test_modules_of_debians_cloud_kernel_are_reported_as_loadable_builtin_or_mis
     assert found["modules"] == {
         **dict.fromkeys(loadable, "loadable"),
         "rng_core": "builtin",
-        # Removed in Linux 4.19.
+        # This module was removed in Linux 4.19, so it is not found.
         "nf_conntrack_ipv4": None,
     }
 

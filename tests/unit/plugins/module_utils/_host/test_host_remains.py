@@ -26,7 +26,7 @@ def make(root, *paths, text=""):
 
 
 def test_empty_directories_and_podman_files_are_not_reported_as_cluster_leftovers(host):
-    # The first steps of Kubespray, and Podman, create these directories.
+    # Podman and the first steps of Kubespray create these directories, so they do not indicate an earlier cluster.
     for folder in ("etc/kubernetes", "etc/cni/net.d", "var/lib/etcd", "var/lib/calico"):
         (host / folder).mkdir(parents=True)
     make(host, "/etc/cni/net.d/87-podman-bridge.conflist", "/etc/cni/net.d/cni.lock")

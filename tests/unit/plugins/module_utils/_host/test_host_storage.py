@@ -12,7 +12,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._host import mounts, storage
 
-# Recorded on Debian 13 and shortened. The second mount on /opt hides the first.
+# A shortened /proc/self/mountinfo from Debian 13. The second mount on /opt hides the first.
 MOUNTINFO = """24 1 254:1 / / rw,relatime shared:1 - ext4 /dev/vda1 rw,errors=remount-ro
 25 24 0:22 / /proc rw,nosuid,nodev,noexec,relatime shared:2 - proc proc rw
 40 24 0:35 / /tmp rw,nosuid,nodev,noexec shared:20 - tmpfs tmpfs rw,size=1007192k

@@ -45,7 +45,10 @@ def command(tmp_path, monkeypatch):
 
 @pytest.fixture
 def slow(command, monkeypatch):
-    """Return an installer for a command that misses the first timeout but meets the retry's, even under load."""
+    """Return a function that installs a fake command which takes 0.2 s.
+
+    That exceeds the first timeout. The retry's timeout is made so long that it is met even on a busy machine.
+    """
     for module in (_commands, output):
         monkeypatch.setattr(module, "RETRY_FACTOR", 1000)
     return lambda name, text: command(name, f"sleep 0.2; echo '{text}'")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the destinations of the egress test. The resolver is a mock."""
+"""Test which external destinations verify's test pods try to reach. The DNS resolver is a mock."""
 
 from __future__ import annotations
 

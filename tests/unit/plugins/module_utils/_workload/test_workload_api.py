@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test which API requests are retried, with mock responses."""
+"""Test which Kubernetes API requests of verify's workload test are retried, with mock responses."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the workload probes over loopback.
+"""Test the network probes that verify sends between its test pods, over loopback.
 
 tests/integration/test_workload_network.py runs them between network namespaces.
 """

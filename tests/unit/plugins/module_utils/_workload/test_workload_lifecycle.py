@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test creating and deleting the test workload, against a mock API server. tests/e2e uses a real one."""
+"""Test creating and deleting verify's test pods, against a mock API server. tests/e2e uses a real one."""
 
 from __future__ import annotations
 

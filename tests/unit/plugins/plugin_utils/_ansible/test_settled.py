@@ -12,7 +12,7 @@ from ansible.errors import AnsibleUndefinedVariable
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
-# Every action of verify, plan and preflight that reads the addresses from the inventory.
+# A playbook that calls every action of verify, plan and preflight that reads host addresses from the inventory.
 PLAYBOOK = """\
 - hosts: all
   gather_facts: false

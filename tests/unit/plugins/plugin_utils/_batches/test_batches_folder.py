@@ -51,7 +51,7 @@ def folder(tmp_path: Path) -> Path:
 def ran(
     folder: Path, number: int, hosts: str, hour: int, *beside: Problem, address: str = ""
 ) -> None:
-    """Write the report of a batch. `beside` are cross-host problems, which are added to every host."""
+    """Write the preflight report of batch `number`. The problems in `beside` are added to each of its hosts."""
     probes = {host: {**PROBES[host]} for host in hosts}
     for probe in probes.values():
         probe["problems"] = [*probe["problems"], *beside]
@@ -168,14 +168,15 @@ def test_failed_batch_leaves_no_report_from_an_earlier_run(folder: Path) -> None
 
 @pytest.mark.parametrize("shell", ["sh", "bash"])
 def test_ctrl_c_stops_the_run_script_before_the_next_batch(folder: Path, shell: str) -> None:
-    """Ansible handles SIGINT and exits by itself, so bash would continue with the next batch."""
+    """The script must trap Ctrl-C: Ansible catches SIGINT and exits normally, so bash would start the next batch."""
     program = folder / "ansible-playbook"
     program.write_text(
         f"#!/bin/sh\necho run >> {folder}/runs\ntrap 'exit 99' INT\nkill -INT 0\nsleep 60 & wait\n"
     )
     program.chmod(0o700)
     path = f"{folder}:{os.environ['PATH']}"
-    # Background jobs ignore SIGINT, and a shell cannot trap a signal that was ignored when it started.
+    # Reset SIGINT to its default. If pytest runs as a background job the signal is ignored, and the shell could not
+    # trap it.
     done = subprocess.run(
         ["env", "--default-signal=INT", shell, folder / "run.sh"],
         env={"PATH": path}, check=False, start_new_session=True,
@@ -257,7 +258,8 @@ def test_merge_treats_a_malformed_preflight_report_as_missing(folder: Path, text
 
 
 ASKED = {"clock": 1_000, "kubelet": None}
-# Includes the keys that Ansible adds. In newer ansible-core releases, `exception` is an object.
+# The result of an unreachable host, with the keys that Ansible adds. In newer ansible-core releases, `exception` is an
+# object.
 LOST = {"unreachable": True, "msg": "No route to host", "invocation": {}, "exception": object()}
 
 
@@ -302,7 +304,7 @@ def test_verify_results_of_all_batches_are_merged_with_host_clocks_aligned(verif
 
 
 def test_batch_end_time_is_when_its_results_arrive_on_the_control_node(verified: Path) -> None:
-    """Otherwise an error in the runner's clock would shift the clocks of all its hosts."""
+    """Using the runner machine's own end time would shift the clock readings of all its hosts if its clock is wrong."""
     path = verified / "1" / "answers.json"
     asked(verified, 1, {"a": ASKED, "b": ASKED}, 5)
     path.write_bytes(answers.arrived(path.read_bytes(), NOW))
@@ -360,7 +362,7 @@ def test_audit_batches_share_a_fact_cache(tmp_path: Path) -> None:
     batches.write(folder, [["a"]], batches.AUDIT, [], environment)
 
     _cd, removed, *lines = (folder / "run.sh").read_text().splitlines()[-6:]
-    # The cache is cleared first, so that an unreachable host has no stale facts from an earlier run.
+    # The script must delete the fact cache first, so that an unreachable host has no stale facts from an earlier run.
     assert removed == f"rm -rf '{folder}/1/answers.json' '{folder}/facts'"
     assert lines[:2] == [
         "export ANSIBLE_CACHE_PLUGIN=jsonfile",

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the real fencing scripts. The host is a directory, and ssh is a mock that runs commands locally."""
+"""Test the shell scripts that stop a lost runner machine from running further commands on a host ("fencing").
+
+The host is a directory, and ssh is a mock that runs commands locally.
+"""
 
 from __future__ import annotations
 

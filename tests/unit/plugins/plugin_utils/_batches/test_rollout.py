@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test waves of batches against a mock cluster and mock runners."""
+"""Test joining and upgrading workers in successive groups on remote runner machines. Cluster and runners are mocks."""
 
 from __future__ import annotations
 

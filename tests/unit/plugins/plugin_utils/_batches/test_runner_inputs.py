@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test which variables runners receive, and which settings prevent the use of runners."""
+"""Test which variables are sent to remote runner machines, and which settings prevent the use of runners."""
 
 from __future__ import annotations
 

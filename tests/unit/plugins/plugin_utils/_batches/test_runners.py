@@ -146,7 +146,7 @@ def test_rerun_selects_batches_without_a_report_or_all_batches_if_every_report_e
     assert runners.without_report(folder, jobs) == [second]
     (folder / "2" / "preflight.json").touch()
     assert runners.without_report(folder, jobs) == [first, second]
-    # A report that is older than batches.json may cover other hosts.
+    # A report that is older than batches.json counts as missing, because it may cover other hosts.
     os.utime(folder / "1" / "preflight.json", (0, 0))
     assert runners.without_report(folder, jobs) == [first]
 
@@ -195,7 +195,8 @@ def test_runner_payload_has_only_the_needed_files_and_stores_secrets_with_mode_0
     )
     root = tmp_path / "root"
     root.mkdir()
-    # Variables of a group that has the same name as an excluded directory.
+    # This directory must be sent: it holds the variables of a group named logs, although the top-level logs directory
+    # is excluded.
     (here / "group_vars/logs").mkdir()
     (here / "group_vars/logs/x.yml").touch()
 
@@ -263,7 +264,7 @@ def test_runner_connection_failure_is_reported_with_its_cause(here: Path, tmp_pa
     ("does", "why"),
     [
         ("kill -KILL $PPID", "the connection was closed"),
-        # As during a shutdown of the runner machine.
+        # SIGTERM, which ansible-runner would get during a shutdown of the runner machine.
         ("kill $PPID; exec sleep 60", "ansible-runner was asked to stop ansible-playbook"),
         ("kill $$", "ansible-playbook was killed on the runner"),
         ("exit 127", "ansible-playbook was not found"),
@@ -283,7 +284,7 @@ def test_killed_playbook_is_a_runner_failure_but_a_failed_playbook_is_not(
 
 
 def test_runner_cannot_write_files_other_than_its_report(here: Path, tmp_path: Path) -> None:
-    """In particular, it cannot replace the batch's host list, which is next to the report."""
+    """In particular, a malicious runner must not replace the batch's host list, which is next to the report."""
     packed = io.BytesIO()
     link = zipfile.ZipInfo("home")
     link.external_attr = (stat.S_IFLNK | 0o777) << 16

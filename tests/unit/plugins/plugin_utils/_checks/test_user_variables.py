@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import user_variables
 
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
-# Names with the k8n_ prefix that are not variables: here, the marker that prepare's probe prints.
+# Names with the k8n_ prefix that are not variables. k8n_prepare is a marker that a command of the prepare role prints.
 NO_VARIABLES = {"k8n_prepare"}
 
 
@@ -62,7 +62,8 @@ def test_unknown_variable_is_reported_with_hosts_and_a_suggestion():
             "-e: Ansible splits key=value arguments at spaces, so '10.0.0.2, 10.0.0.3' is ignored. Pass the value "
             "with commas instead of spaces, -e k8n_etcd=10.0.0.1,10.0.0.2,10.0.0.3.",
         ),
-        # The stray word may be part of the directory name, or belong to either of two host lists.
+        # Here the fix suggests JSON instead of commas, because the stray word may be part of the directory name, or
+        # belong to either of two host lists.
         *(
             (
                 {"k8n_nodes": "10.0.0.1", **more},

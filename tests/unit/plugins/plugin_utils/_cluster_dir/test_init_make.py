@@ -139,7 +139,7 @@ def test_file_edited_by_the_user_is_reported_and_not_overwritten(prod, kubespray
         "@@ -1 +1 @@\n-bin_dir: /mine\n+bin_dir: /opt"
     )
 
-    # The difference is reported again until the user resolves it, and nothing is changed.
+    # A second init reports the same differences from the user's files, and still changes nothing.
     again, kinds_again, _backups = init(prod, new)
     assert kinds_again == kinds
     assert not again.changed
@@ -320,7 +320,7 @@ def test_variables_removed_from_kubespray_are_reported(prod, kubespray):
         "VARIABLE  SET IN                     NOW\n"
         "etcd_old  group_vars/all/mine.yml:1  removed in 2.31.0"
     )
-    # The variable is reported for as long as it is set.
+    # Later runs of init keep reporting the removed variable for as long as the user sets it.
     later, _kinds, _backups = init(prod, None)
     assert (later.fresh, [use.name for use in later.uses]) == ([], ["etcd_old"])
     (prod / "group_vars/all/mine.yml").unlink()

@@ -94,7 +94,7 @@ def test_kubespray_version_given_as_a_path_uses_that_checkout_without_fetching(e
 
 
 def test_error_for_an_unreadable_checkout_does_not_suggest_removing_it(empty, kubespray):
-    """The checkout may contain the user's inventories."""
+    """Removing the checkout could lose data, because users keep their inventories in it."""
     checkout = kubespray("2.32.0")
     (checkout / "galaxy.yml").write_text("{}")
     with pytest.raises(InitError) as raised:

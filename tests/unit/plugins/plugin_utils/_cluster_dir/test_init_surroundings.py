@@ -129,8 +129,8 @@ def test_ansible_config_that_points_to_another_cluster_directory_is_rejected(tmp
     ]
     (here / "activate").touch()
     assert directory.wrong_cluster_errors(config, [], here) == [f"{said}. {here}/activate"]
-    # Allowed: the playbook belongs to the configured cluster (as with up), no config is set, or either directory is not
-    # a cluster directory.
+    # There is no error if the playbook belongs to the cluster of ANSIBLE_CONFIG (as with up), if no config is set, or
+    # if either directory is not a cluster directory.
     assert directory.wrong_cluster_errors(config, [str(there / "site.yml")], here) == []
     assert directory.wrong_cluster_errors(None, [], here) == []
     assert directory.wrong_cluster_errors(config, [], no_cluster) == []

@@ -40,12 +40,13 @@ def test_up_playbook_rejects_the_inventory_and_limit_options():
         (False, "", None, None),
         (False, "", "2.31.0", False),
         (True, "", None, False),
-        # init rejects "installed" later if no Kubespray is installed.
+        # With kubespray_version=installed, up never installs. If no Kubespray is installed, init reports that later.
         (False, "installed", None, False),
         (False, "v2.31.0", "2.31.0", False),
         (False, "v2.30.0", "2.31.0", True),
         (False, "v2.31.0", None, True),
-        # Kubespray in the cluster directory takes precedence over the installed collection.
+        # If the cluster directory has its own Kubespray, a matching installed collection is not enough, because the
+        # directory's copy takes precedence.
         (True, "v2.31.0", "2.31.0", True),
     ],
 )

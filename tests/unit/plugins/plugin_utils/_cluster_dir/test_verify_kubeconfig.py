@@ -15,7 +15,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.kubeconfi
     rebuild,
 )
 
-# As kubeadm writes it.
+# A sample admin.conf, in the format that kubeadm writes.
 ADMIN_CONF = """\
 apiVersion: v1
 clusters:
@@ -80,7 +80,8 @@ def test_standard_admin_conf_is_accepted_and_its_server_address_is_replaced() ->
         ("https://127.0.0.1:6443", "192.0.2.2", "https://192.0.2.2:6443"),
         ("https://[::1]:8443", "[2001:db8::2]", "https://[2001:db8::2]:8443"),
         ("https://[::1]:8443", "2001:db8::2", "https://[2001:db8::2]:8443"),
-        # An address that is in the host's admin.conf but not in the inventory is replaced.
+        # A server address from the host's admin.conf is not trusted: unless the inventory names it, it is replaced by
+        # the host's address.
         ("https://evil.example:6443", "192.0.2.2", "https://192.0.2.2:6443"),
         ("https://lb-apiserver.kubernetes.local:8443", "192.0.2.2",
          "https://lb-apiserver.kubernetes.local:8443"),
@@ -186,7 +187,7 @@ def test_unexpected_field_is_rejected_without_showing_its_value(place: str, valu
 def test_invalid_field_value_is_rejected(place: str, value: Any, mistake: str) -> None:
     found = refusal(changed(place, value))
 
-    # One missing part can cause several errors.
+    # Test for membership, not equality, because one missing key can cause several errors.
     assert mistake in found
     assert "S3CRET" not in "".join(found)
 

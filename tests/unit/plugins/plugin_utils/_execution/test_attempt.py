@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the operation state file, and the notices that subsequent runs print about an operation."""
+"""Test the state file that tracks a run of apply, up, maintain or restore.
+
+Also test the notices that later playbook runs print if that run is unfinished.
+"""
 
 from __future__ import annotations
 

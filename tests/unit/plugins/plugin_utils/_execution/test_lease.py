@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the lease protocol with a real shell. The control node's clock is simulated."""
+"""Test the shell scripts that take, renew and release the cluster lock on a host, with a simulated clock."""
 
 from __future__ import annotations
 

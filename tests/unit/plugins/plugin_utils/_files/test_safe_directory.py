@@ -111,7 +111,7 @@ def test_group_writable_directory_is_rejected_if_the_group_has_other_users(
 ) -> None:
     (home / "shared").mkdir()
     (home / "shared").chmod(0o770)
-    # Typical with a umask of 002 and a per-user group.
+    # A group-writable directory is accepted if only the user is in the group, as is typical with a umask of 002.
     assert mistakes(home / "shared" / "prod", "k8n_dir") == []
 
     owned(monkeypatch, home / "shared")
@@ -126,7 +126,7 @@ def test_group_writable_directory_is_rejected_if_the_group_has_other_users(
 def test_directory_owned_by_the_invoking_user_is_accepted_when_running_under_sudo(
     home: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    # pytest's directories belong to the user who runs it, who need not be root.
+    # Pretend that root owns the parent directories. They really belong to whoever runs pytest, who need not be root.
     for parent in home.parents:
         owned(monkeypatch, parent, 0)
     owned(monkeypatch, home, OTHER)

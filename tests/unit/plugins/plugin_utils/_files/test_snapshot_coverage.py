@@ -2,8 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tests that a snapshot includes the files that Ansible loads or lists them as missing, and that it is compared with
-the cluster.
+"""Test which files of the cluster directory a snapshot covers, and the comparison of a snapshot with the cluster.
+
+Every file that Ansible loads must be either included or listed as missing.
 """
 
 from __future__ import annotations

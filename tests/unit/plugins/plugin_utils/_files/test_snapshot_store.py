@@ -106,7 +106,7 @@ def test_old_snapshot_without_etcd_certificates_is_matched_to_its_cluster_by_kub
         archive.check_cluster(fingerprints, cas)
 
 
-# `make setup` installs age; `make check` must also work without it.
+# Skip instead of failing without age, because `make check` must work on a machine where `make setup` has not run.
 @pytest.mark.skipif(not shutil.which("age"), reason="age is not installed.")
 def test_encrypted_snapshot_loads_only_with_the_right_age_key_and_if_not_truncated(tmp_path):
     right, wrong = tmp_path / "right", tmp_path / "wrong"

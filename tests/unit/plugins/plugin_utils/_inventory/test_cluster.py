@@ -206,7 +206,8 @@ def test_comma_between_two_hosts_is_rejected(build: Build, option: str) -> None:
             {"etcd": 1, "dedicated_control_plane_from": 4},
             "control_plane: [10.1.1.1]\netcd: [10.1.1.1]\nworkers: exclude_control_plane",
         ),
-        # Only the etcd hosts can change, so the suggestion is the same as for the stacked layout.
+        # Here only the etcd hosts could move as the cluster grows, so the suggestion pins only `etcd`, as for the
+        # stacked layout.
         (
             {"control_plane": ["10.1.1.1"], "workers": "all"},
             "etcd: [10.1.1.1, 10.1.1.2, 10.1.1.3]",

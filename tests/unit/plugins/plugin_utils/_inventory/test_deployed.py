@@ -15,7 +15,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes im
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.model import Cluster
 
 Build = Callable[..., Cluster]
-# From a real cluster, whose etcd members were .1.11, .1.12 and .2.11 until an address was added.
+# The addresses from a real incident: these three hosts were the etcd members, until adding an address changed the
+# selection.
 FIRST = ["10.0.1.11", "10.0.1.12", "10.0.2.11"]
 GROWN = [*FIRST, "10.0.1.13", "10.0.0.5"]
 
@@ -217,7 +218,7 @@ def test_worker_names_and_etcd_member_names_are_preserved(build: Build, tmp_path
     addresses = {host.name: str(host.variables["ip"]) for host in cluster.hosts}
     made = deployed.of_groups(cluster.groups, addresses)
     members = cluster.groups["etcd"]
-    # As after the second of four members was removed.
+    # Member names with a gap, as they are after the second of four members has been removed.
     names = dict(zip(members, ("etcd1", "etcd3", "etcd4"), strict=True))
     (tmp_path / ".k8n").mkdir()
     (tmp_path / deployed.FILE).write_text(made._replace(names=names).text(), encoding="utf-8")
@@ -228,7 +229,8 @@ def test_worker_names_and_etcd_member_names_are_preserved(build: Build, tmp_path
     assert {name: told.get(name) for name in members} == dict(
         zip(members, (None, "etcd3", "etcd4"), strict=True)
     )
-    # Kubespray would name the fourth member etcd4, which the third already uses, and the second etcd2 during a join.
+    # A joining member must get the unused name etcd5. Kubespray numbers by position, and would call it etcd4, which the
+    # third member already has.
     named = [f"10.0.{name[10:].replace('-', '.')}" for name in members]
     more = build(nodes=GROWN, folder=tmp_path, etcd=[*named, "10.0.0.5"], allow_even_etcd=True)
     told = {host.name: host.variables.get("etcd_member_name") for host in more.hosts}

@@ -52,7 +52,7 @@ def test_computed_quorum_matches_raft_majority_in_every_network_partition(member
     halves = 0
     for sides in partitions(everyone):
         able = [side for side in sides if elects(side, members)]
-        # No split brain, whether the number is even or odd.
+        # At most one side can elect a leader, whether the number of members is even or odd.
         assert len(able) <= 1
         assert [side for side in sides if len(side) >= _quorum.majority(members)] == able
         halves += len(sides) == 2 and not able

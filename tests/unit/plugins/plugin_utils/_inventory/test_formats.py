@@ -151,7 +151,7 @@ def test_k8n_nodes_accepts_a_json_list_or_a_bash_array_declaration(build, text):
 
 
 def test_k8n_nodes_word_is_read_as_a_file_name_only_if_dns_cannot_resolve_it(read, monkeypatch):
-    """DNS is mocked."""
+    """The DNS lookup is mocked, to resolve the word "list" in the first case and not in the second."""
     read(A)
     monkeypatch.setattr(names, "look_up", lambda _name: [B])
     assert nodes.entries("list") == ["list"]
@@ -163,13 +163,13 @@ def test_k8n_nodes_word_is_read_as_a_file_name_only_if_dns_cannot_resolve_it(rea
 
 
 def released_words(text):
-    """Split a nodes file into words as release 0.1.0 does."""
+    """Split a nodes file into words in the way that release 0.1.0 of this collection does."""
     lines = (line.partition("#")[0] for line in text.split("\n"))
     return [word for line in lines for word in re.split(r",?\s+|,$", line) if word]
 
 
 def test_node_lists_valid_in_release_0_1_still_give_the_same_inventory(build, read):
-    """Names and comments are chosen to resemble the other formats."""
+    """The random host names and comments resemble CSV, JSON and shell syntax, to tempt the newer format detection."""
     rng = random.Random(1)
     comments = [
         "name,ip",

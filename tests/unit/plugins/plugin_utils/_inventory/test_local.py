@@ -38,7 +38,7 @@ def test_with_ip_nonlocal_bind_an_address_is_local_only_if_it_is_its_own_source_
 ) -> None:
     nonlocal_bind.write_text("1\n", encoding="ascii")
     assert is_this_machine("127.0.0.1")
-    # The kernel's source address for 127.1.2.3 is 127.0.0.1, so the two do not match.
+    # 127.1.2.3 does not count as local, because the kernel would use 127.0.0.1 as the source address to reach it.
     assert not is_this_machine("127.1.2.3")
 
 

@@ -23,7 +23,7 @@ from hypothesis import strategies as st
 
 Build = Callable[..., Cluster]
 
-# Six subnets, so that random lists have full, part-filled and missing zones.
+# Addresses in six subnets, so that random samples of them have full, partly filled and missing zones.
 ADDRESSES = [f"10.{zone}.1.{host}" for zone in range(1, 7) for host in range(1, 10)]
 NAMINGS = ["node-{ip}", "{role}-{ip}", "{zone}-{octet4}", "n{index}", "{role}{octet2}-{octet4}"]
 
@@ -35,7 +35,7 @@ node_lists = st.lists(st.sampled_from(ADDRESSES), min_size=1, max_size=24, uniqu
 
 @st.composite
 def requests(draw: st.DrawFn) -> dict[str, object]:
-    """Generate consistent options: counts fit the node list, etcd is odd, and workers remain."""
+    """Generate valid ip_list options: the counts fit the node list, the etcd count is odd, and workers remain."""
     nodes = draw(node_lists)
     options: dict[str, object] = {
         "nodes": nodes,

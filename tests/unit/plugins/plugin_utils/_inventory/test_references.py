@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.references 
 
 
 def names_of(node: Node) -> Iterable[str]:
-    """Return the node's explicit name, or its possible names for two roles."""
+    """Return the node's explicit name, or else the names that it would get as a control plane host and as a worker."""
     return [node.name] if node.name else [f"cp{node.number}", f"node{node.number}"]
 
 

@@ -55,7 +55,8 @@ def test_default_etcd_has_three_members_with_three_or_more_hosts(
 @pytest.mark.parametrize(
     ("control_plane", "zones", "etcd", "settled"),
     [
-        # The control plane's zone has exactly enough hosts, more than enough, too few.
+        # In the first three cases, the control plane's zone has exactly enough hosts for etcd, more than enough, and
+        # too few.
         ([3], "aabbbc", [2, 3, 4], True),
         ([5], "aabbbb", [2, 3, 5], True),
         ([3], "aacbbd", [0, 3, 4], False),
@@ -209,9 +210,10 @@ def test_explicit_options_override_the_auto_layout() -> None:
 
 
 def test_auto_layout_flags_etcd_members_that_would_move_when_the_cluster_grows() -> None:
-    # With a control plane count, the members are the same hosts below and above the threshold.
+    # If control_plane is a count, the same hosts stay etcd members when the cluster grows to the size for a dedicated
+    # etcd.
     assert choose(AUTO, "aaaa").etcd_settled
-    # With a listed control plane, its host stops being a member above the threshold.
+    # If control_plane lists a host, that host stops being an etcd member at that size, so the members are not stable.
     assert not choose(AUTO._replace(control_plane=[0]), "aaaa").etcd_settled
     assert choose(AUTO._replace(control_plane=[3], etcd_placement="first"), "aaaa").etcd_settled
 

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The headings and layout follow public samples of each tool's export. The rows are made up."""
+"""Test reading host lists that other tools export.
+
+The headings and layout follow public samples of each tool's export. The rows are made up.
+"""
 
 from __future__ import annotations
 

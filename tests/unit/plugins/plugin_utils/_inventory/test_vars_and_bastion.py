@@ -50,7 +50,7 @@ def test_vars_option_can_target_hosts_by_range_network_list_or_name(build: Build
 
 
 def test_vars_option_can_target_all_hosts_of_a_zone(build: Build) -> None:
-    # A zone name is matched first, even if it looks like an address.
+    # A key of `vars` that equals a zone name selects that zone, even if it looks like the start of an address.
     zones = {"rack1": ["10.1.1.0/24"], "10.9": ["10.1.2.0/24"]}
     cluster = build(nodes=NODES, zones=zones, vars={"10.9": {"b": 2}})
     assert set(given(cluster)) == {"node-10-1-2-2", "node-10-1-2-3", "db"}

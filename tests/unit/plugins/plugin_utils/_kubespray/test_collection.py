@@ -88,7 +88,7 @@ def test_missing_kubespray_error_includes_the_install_command() -> None:
 def test_controller_playbook_is_suggested_if_pip_cannot_install(
     made_by: str, installed: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """pip cannot install into Debian's system Python (PEP 668), and a uv environment has no pip."""
+    """pip cannot be suggested: it refuses Debian's system Python (PEP 668), and a uv venv has no pip."""
     if made_by == "uv":
         monkeypatch.setattr(importlib.util, "find_spec", lambda _name: None)
     else:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tests for the index of Kubespray's source, and for the review decisions on its destructive tasks."""
+"""Tests for the index of Kubespray's source, and that each of its destructive tasks is on the reviewed list."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def test_every_include_in_the_real_kubespray_resolves_to_an_indexed_file():
     unresolved = {
         each.target for each in catalog.read(ROOT).includes if not index.matching(each.target)
     }
-    # kubespray_defaults has only variables and no tasks.
+    # Only the include of kubespray_defaults may be unresolved, because that role has variables but no tasks.
     assert unresolved <= {"roles/kubespray_defaults/tasks/main.y*ml"}
 
 

@@ -91,13 +91,13 @@ def roles(tmp_path: Path) -> Roles:
         ("engine_size", {"container-engine"}),
         # Read indirectly, through the variable `shared`.
         ("base", {"container-engine"}),
-        # Read by the condition of a block that sets a fact for the node role.
+        # engine_driver needs both tags: it is read by the condition of a block that sets a fact for the node role.
         ("engine_driver", {"container-engine", "node"}),
-        # An assertion that always runs adds no tag.
+        # kubelet_max_pods is also read by an assertion, which adds no tag because it always runs.
         ("kubelet_max_pods", {"node"}),
-        # A template builds this variable's name dynamically.
+        # system_memory is found although a template builds the variable's name dynamically.
         ("system_memory", {"node"}),
-        # A role reads only its own entry of `downloads`.
+        # `files` is used in one entry of `downloads`, so only the role that reads that entry needs to run.
         ("files", {"node"}),
         ("registry_enabled", {"registry"}),
         ("coredns_replicas", {"apps"}),
@@ -141,11 +141,11 @@ def real() -> Roles:
         ("eviction_hard", {"node"}),
         ("registry_enabled", {"registry"}),
         ("metrics_server_enabled", {"metrics_server"}),
-        # kubelet-csr-approver pulls in the helm role.
+        # helm_enabled needs both tags, because the kubelet-csr-approver role depends on the helm role.
         ("helm_enabled", {"helm", "kubelet-csr-approver"}),
         ("local_path_provisioner_enabled", {"local-path-provisioner"}),
         ("drain_timeout", set()),
-        # This add-on creates directories on the hosts, so it needs a full run.
+        # None means a full run instead of tags. This add-on needs one, because it creates directories on the hosts.
         ("local_volume_provisioner_enabled", None),
         ("node_labels", {"node-label"}),
         ("ntp_enabled", None),
@@ -171,8 +171,8 @@ def test_changing_api_server_settings_in_the_real_kubespray_requires_the_upgrade
 
 @needs_kubespray
 def test_roles_that_are_run_by_tag_alone_read_no_facts_set_by_skipped_roles() -> None:
-    """If the task that sets the fact were skipped, a template would use a default or the run would fail."""
-    # These tasks have the tag facts or always.
+    """If --tags skipped the task that sets such a fact, a template would use a default value or the run would fail."""
+    # Facts set in these files are always available, because their tasks have the tag `facts` or `always`.
     in_any_case = ("roles/kubernetes/preinstall/tasks/0020-set_facts.yml", "roles/network_facts/")
     found = set()
     for name, files in catalog.read(ROOT).setters.items():
@@ -185,9 +185,10 @@ def test_roles_that_are_run_by_tag_alone_read_no_facts_set_by_skipped_roles() ->
                 found.add((text.role, name))
     assert found == {
         ("kubernetes-apps/policy_controller/calico", "calico_datastore"),
-        # Even in a full run, this fact is set only after the role has run.
+        # Harmless, because even in a full run this fact is set only after the nerdctl role has run.
         ("container-engine/nerdctl", "kubelet_cgroup_driver"),
-        # The fact only resolves a symlink to the same file. Changing the variable needs a full run.
+        # Harmless, because the fact only resolves a symlink to the same file, and changing the variable causes a full
+        # run.
         ("kubernetes/node", "sysctl_file_path"),
     }
     assert real().reach("calico_policy_controller_cpu_limit").tags is None

@@ -108,7 +108,10 @@ def with_worker(ready: str = "True") -> dict[str, Any]:
 
 
 def without(*gone: str, up: bool = False, inventory: Cluster | None = None) -> Cluster:
-    """Return the recorded cluster with these hosts down, or, if `up` is true, up but without etcd data."""
+    """Return the recorded cluster with the hosts in `gone` unreachable.
+
+    If `up` is true, those hosts are reachable instead, but have lost their etcd data.
+    """
     inventory = inventory or cluster()
     said = json.loads(json.dumps({**inventory.found}))
     majority = len([host for host in GROUPS["etcd"] if host not in gone]) > len(GROUPS["etcd"]) // 2

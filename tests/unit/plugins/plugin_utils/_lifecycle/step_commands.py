@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""List the playbook commands of a step without running them."""
+"""List the playbook commands that one step of a plan would run, without running them."""
 
 from __future__ import annotations
 

@@ -155,7 +155,7 @@ def test_configuration_drift_turns_a_tagged_run_into_a_full_kubespray_run(root: 
 
 
 def test_interrupted_tagged_run_resumes_with_the_same_tags(root: Path) -> None:
-    """The interrupted run has changed some hosts, so they appear to have drifted."""
+    """The interrupted run has already changed host b. That looks like drift, but must not force a full run."""
     before, now = set_to(root), set_to(root, max_pods=2)
     saved = planned(cluster(), changed=found(now, before))
     left = planned(cluster(), changed=found(now, before, ["b"])).remainder_of(saved)
@@ -185,7 +185,10 @@ def test_changed_setting_that_only_reset_yml_reads_adds_no_step_to_the_plan(root
 
 
 def test_full_run_that_adds_a_control_plane_host_also_applies_changed_settings(root: Path) -> None:
-    """A setting with a separate step keeps its old value in settings.json, so the next plan still includes it."""
+    """The exception is feature_gates, which needs a step of its own.
+
+    It keeps its old value in settings.json after the full run, so the next plan still includes it.
+    """
     before, now = set_to(root, mtu=1), set_to(root, mtu=2, max_pods=2, feature_gates="X=true")
     inventory = cluster([*HOSTS, NEW])
     head = replace(inventory.hosts[NEW], groups=frozenset({"kube_control_plane", "k8s_cluster"}))
@@ -199,7 +202,7 @@ def test_full_run_that_adds_a_control_plane_host_also_applies_changed_settings(r
     # Simulate an interruption after the first step.
     written = changes.to_record(now, before.digests, True)
     left = planned(inventory, changed=changes.find(now, written, ()))
-    # Drop the add step, because the recorded cluster never gains the host.
+    # Remove the step that adds the host by hand, because the recorded host data never shows the host as joined.
     left = left._replace(steps=left.steps[1:])
     assert len(left.steps) == 1
     assert left.remainder_of(model.read(saved.text())) == left
@@ -262,7 +265,7 @@ def test_control_plane_setting_change_restarts_the_api_servers_one_at_a_time(
     assert roll[:3] == ["k8n.cluster.kubespray", *first]
     assert '"k8n_playbook": "upgrade_cluster"' in roll[-1]
     assert rest == ["k8n.cluster.kubespray", *second, "-e", '{"upgrade_cluster_setup": false}']
-    # Otherwise the setting is not recorded.
+    # The final verify must get upgrade_cluster_setup=true, or it would not record the changed setting as applied.
     assert verify[-1] == '{"upgrade_cluster_setup": true}'
 
 

@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.setti
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray
 from test_effects import history
 
-# An autouse fixture: importing it applies it to these tests.
+# The import of `history` above is needed: it is an autouse fixture, and importing it applies it to these tests.
 from test_manual_edits import without_address_filters  # noqa: F401  # pylint: disable=unused-import
 
 pytestmark = needs_kubespray

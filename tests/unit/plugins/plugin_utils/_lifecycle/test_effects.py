@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the follow-up actions and the verdict for a changed setting, with the real Kubespray's templates."""
+"""Test what is restarted after a setting changes, and how the setting is confirmed to be in effect.
+
+The templates are those of the real Kubespray.
+"""
 
 from __future__ import annotations
 

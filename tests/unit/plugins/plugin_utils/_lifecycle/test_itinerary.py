@@ -42,13 +42,13 @@ NEW = {
     "kube_version": "1.35.4",
     "etcd_version": "3.6.10",
     "api_name": "localhost",
-    # A variable of a network plugin that this cluster does not use.
+    # A variable of a network plugin that this cluster does not use, so the report must not mention its change.
     "kube_router_mode": "b",
     "log_format": "text",
     "node_taints": ["{{ api_name }}"],
     "admin_password": "{{ lookup('ansible.builtin.password', '/nowhere/x') }}",
 }
-# Shortened from Kubespray v2.31.0.
+# Kubespray's check of the minimum etcd version before an upgrade to 3.6, shortened from v2.31.0.
 CLEAN = """\
 - when: etcd_current_version is version('3.6.0', '<')
   block:
@@ -198,7 +198,10 @@ def test_upgrade_path_suggests_plan_and_apply_if_the_cluster_has_a_deployed_json
 def test_report_warns_that_the_etcd_version_is_unknown_if_kube_version_is_unsupported(
     tmp_path: Path, folder: Path
 ) -> None:
-    """Kubespray looks up the etcd version by kube_version. The report must not hide the upgrade to etcd 3.6."""
+    """Kubespray looks up the etcd version by kube_version, which fails for the pinned old version.
+
+    The report must still show the upgrade to etcd 3.6.
+    """
     new = {**NEW, "etcd_version": "{{ {'1.35.4': '3.6.10'}[kube_version] }}"}
     stops = [
         release(tmp_path, "v2.30.0", OLD, "weave", kube_version="1.33.9"),
@@ -247,6 +250,6 @@ def test_kubernetes_is_upgraded_one_minor_release_at_a_time() -> None:
     there = versions.Kubernetes("2.30.0", "1.34.3", known)
     assert releases.minors("1.31.4", there) == ["1.32.9", "1.33.7", "1.34.3"]
     assert releases.minors("1.33.5", there) == ["1.34.3"]
-    # A version that the inventory pins, and one that this release no longer supports.
+    # A kube_version that the inventory pins is kept, unless this Kubespray release no longer supports it.
     assert releases.minors("1.33.5", there._replace(wanted="1.33.5")) == ["1.33.5"]
     assert releases.minors("1.33.5", there._replace(wanted="1.31.5")) == ["1.34.3"]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that a JSON file matches Kubespray's template regardless of its formatting."""
+"""Test that a JSON file on a host counts as equal to Kubespray's template if only the formatting differs."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test complete rolling maintenance runs, with a mock in place of the child runs."""
+"""Test complete runs of the maintain playbook's logic, with a mock in place of the playbooks that it starts."""
 
 from __future__ import annotations
 
@@ -242,7 +242,8 @@ def test_host_that_runs_ansible_is_maintained_last_and_must_be_rebooted_manually
     cluster, namespace
 ):
     cluster.systems["b"].update(boot_id="own", pid_namespace=namespace)
-    # A container on the same kernel.
+    # Host c is a container on the control node's kernel: same boot ID, other PID namespace. It must be rebooted
+    # normally.
     cluster.systems["c"].update(boot_id="own", pid_namespace="pid:[2]")
     for _attempt in range(2):
         assert "b is the control node" in cluster.fails()
@@ -379,9 +380,11 @@ def test_pods_that_are_not_evicted_count_against_their_budget(tmp_path, variable
     [
         ({}, 2, "", ["xy"]),
         ({}, 1, "xy", ["x", "y"]),
-        # The drain of y has finished, and x waits for the pod that y evicted.
+        # y is fully drained, and a disruption budget blocks x until the pod evicted from y is back. So x is uncordoned,
+        # and y goes first.
         ({"x": {"forbidden": ["shop/db"]}, "y": {"pods": 0}}, 2, "x", ["y", "x"]),
-        # Both are drained, so their tasks may be half done.
+        # Both nodes are fully drained and their maintenance may be half done, so they stay together despite the limit
+        # of 1.
         ({"x": {"pods": 0}, "y": {"pods": 0}}, 1, "", ["xy"]),
     ],
 )

@@ -26,7 +26,8 @@ from ansible_collections.k8n.cluster.tests.unit.kubespray_defaults import chosen
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray
 from test_effects import history
 
-# This Kubespray's kubeadm template cannot be predicted on the newest ansible-core, which it does not support.
+# Skip without the real Kubespray. Its kubeadm template cannot be rendered on the newest ansible-core, which that
+# Kubespray does not support.
 pytestmark = needs_kubespray
 KUBELET, API = (
     "/etc/kubernetes/kubelet-config.yaml",
@@ -179,7 +180,7 @@ def test_changed_peer_address_in_an_unused_etcd_database_is_reported(tmp_path, l
     (tmp_path / "var/lib/etcd/member/snap/db").write_text(
         f'"peerURLs":["https://192.0.2.{last}:2380"]{keys}'
     )
-    # The size of a new database of etcd 3.6.
+    # Extend the file to the size of a newly created etcd 3.6 database.
     os.truncate(tmp_path / "var/lib/etcd/member/snap/db", 16_801_792)
     state = {
         "control_plane": None,

@@ -50,7 +50,7 @@ FRESH = {
         "errors": {},
     }
 }
-# The member names that ip_list passes to Kubespray.
+# The etcd member name of each host, as the ip_list inventory plugin passes it to Kubespray.
 NAMES = {ONE: "etcd1", TWO: "etcd2", HEAD: "etcd3", NEW: "etcd4", OTHER: "etcd5"}
 IDS = {each["name"]: each["id"] for each in RECORDED["whole"][ONE]["etcd"]["members"]}
 WHOLE_RUN = (
@@ -90,9 +90,10 @@ def plan(inventory: Cluster, *members: str, **more: Any) -> model.Plan:
 def probe_results(
     without: Sequence[str] = (), silent: Sequence[str] = (), never: Sequence[str] = ()
 ) -> dict[str, Any]:
-    """Return probe results in which members are removed, not responding, or added but never started.
+    """Return the recorded probe results with changes to the etcd members.
 
-    These are `without`, `silent` and `never`, respectively.
+    `without` lists members that were removed, `silent` hosts whose member does not respond, and `never` hosts whose
+    member was added but never started.
     """
     found = json.loads(json.dumps(RECORDED["whole"]))
     for part in (found[host]["etcd"] for host in HOSTS):
@@ -110,7 +111,7 @@ def probe_results(
 
 
 def test_etcd_member_id_that_contains_a_jinja_template_is_refused() -> None:
-    """apply would pass the ID to Ansible, which would evaluate it."""
+    """apply would pass the member ID to Ansible as a variable, and Ansible would execute the template."""
     found = json.loads(
         json.dumps(RECORDED["whole"]).replace(IDS["etcd2"], "{{ lookup('pipe', 'x') }}")
     )
@@ -157,7 +158,7 @@ def test_replacing_an_etcd_member_removes_the_old_one_before_adding_the_new_one(
     assert run.run(model.read(made.text()), [], tmp_path, call, told.append) == 0
     groups = f'{{"etcd": ["{ONE}", "{HEAD}", "{NEW}"], "kube_control_plane": ["{HEAD}"]}}'
     leaves = f'{{"member": "{IDS["etcd2"]}", "host": "{TWO}", "through": "{HEAD}"}}'
-    # Preflight runs before any member leaves, and accepts only the planned change.
+    # preflight must run before the member leaves. k8n_planned makes it accept exactly the planned change of groups.
     assert ran == [
         ["k8n.cluster.prepare"],
         ["k8n.cluster.preflight", "-e", f'{{"k8n_planned": {groups}}}'],
@@ -221,7 +222,7 @@ def test_dead_member_and_its_node_are_removed_before_the_new_member_joins(tmp_pa
     ]  # fmt: skip
     # `host` is empty, because nothing can run on a dead host.
     assert made.steps[0].variables == {"member": IDS["etcd2"], "host": ""}
-    # The step skips verify, which would report the new member as missing.
+    # The step that removes the dead worker must not run verify, which would report the not yet added member as missing.
     assert [each[0] for each in commands(made.steps[1], [], tmp_path)] == ["k8n.cluster.kubespray"]
 
 
@@ -262,7 +263,7 @@ def test_removing_members_updates_the_etcd_endpoints_on_all_hosts(tmp_path: Path
         ([ONE, TWO, HEAD], True),
         ([ONE, HEAD, TWO], False),
         ([ONE, TWO], False),
-        # kubeadm's local endpoint, which is not in any inventory.
+        # A loopback endpoint is kubeadm's local etcd. It is in no inventory, but does not count as outdated.
         (["node-127-0-0-1"], True),
     ],
 )
@@ -394,7 +395,7 @@ def test_etcd_member_whose_host_is_in_neither_inventory_nor_state_file_is_not_re
 
 
 def test_live_control_plane_host_cannot_leave_during_a_membership_change() -> None:
-    """Kubespray would wait for fewer Ready nodes than there are, and fail."""
+    """Kubespray waits for exactly as many Ready control plane nodes as the inventory lists, so it would fail."""
     groups = {**GROUPS, "kube_control_plane": [HEAD, TWO]}
     known = deployed.of_groups(groups, {name: ip(name) for name in HOSTS})
     inventory = with_members(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW])

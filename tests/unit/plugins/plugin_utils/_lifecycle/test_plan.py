@@ -78,7 +78,7 @@ def test_new_worker_is_added_with_scale_yml_limited_to_that_host() -> None:
 def test_worker_that_joined_but_is_not_in_the_state_file_is_added_again(
     ready: str, known: tuple[str, ...], steps: list[str]
 ) -> None:
-    """Kubespray sets labels and taints after a node has joined, when it may be Ready."""
+    """Being Ready does not prove that the join finished, because Kubespray sets labels and taints after that."""
     inventory = cluster([*HOSTS, NEW], with_worker(ready))
     assert [step.what for step in planned(inventory, known=record(*known)).steps] == steps
 
@@ -161,7 +161,7 @@ def test_removing_a_control_plane_host_takes_a_snapshot_and_updates_the_load_bal
     assert ran[3][1:] == ["--tags", "haproxy,nginx"]
     groups = json.loads(step.files()[Path(".k8n/leaving.yml")])["k8s_cluster"]["children"]
     assert [*groups] == ["kube_node", "kube_control_plane"]
-    # The host has left the cluster, but is still in the state file.
+    # If the host has already left the cluster but is still in the state file, the plan is refused with a fix.
     made = planned(cluster(), differences=[LEFT], known=known)
     assert made.refused == (
         (
@@ -183,7 +183,7 @@ def test_no_host_joins_while_a_control_plane_host_leaves() -> None:
     known = left_control_plane("node-10-107-32-98")
     made = planned(cluster([*HOSTS, NEW]), differences=[LEFT], known=known)
     assert made.steps == ()
-    # The removal goes first: the leaving host may be dead, and would then block every join forever.
+    # The fix says to remove first and join later, because the leaving host may be dead and would then block every join.
     assert made.refused[0] == (
         f"{NEW} would join while node-10-107-32-98 leaves the control plane: these changes must be applied separately.",
         f"Take {NEW} out of the inventory until node-10-107-32-98 has left, then plan again.",
@@ -198,7 +198,7 @@ def test_adding_a_worker_is_refused_while_an_existing_node_is_not_ready() -> Non
     made = planned(cluster([*HOSTS, NEW], {HEAD: said[HEAD]}))
     assert made.steps == ()
     assert made.refused[0][0] == f"{ill} is not Ready."
-    # If there is nothing to change, the plan refuses nothing: verify reports the unhealthy node.
+    # If there is nothing to change, an unhealthy node causes no refusal; reporting it is left to verify.
     assert planned(cluster(found={HEAD: said[HEAD]})).refused == ()
 
 
@@ -264,7 +264,10 @@ def test_worker_is_not_removed_if_missing_from_the_state_file_or_unsafe_to_drain
 
 
 def test_etcd_member_that_leaves_kube_node_is_not_reset() -> None:
-    """A reset would delete its etcd data. etcd lists the member by its access_ip, which no Node object has."""
+    """A reset would delete the member's etcd data.
+
+    In this test etcd lists the member under its access_ip, which matches no Node object.
+    """
     member = next(name for name in GROUPS["etcd"] if name != HEAD)
     inventory = cluster()
     only = replace(inventory.hosts[member], groups=frozenset({"etcd"}))
@@ -326,7 +329,7 @@ def both() -> model.Plan:
 
 
 def test_plan_adds_workers_first_then_removes_dead_workers_and_then_running_ones() -> None:
-    """verify requires every inventory host, and evicted pods can move to the new hosts."""
+    """Adding comes first: verify fails while an inventory host is not a node, and evicted pods can use new hosts."""
     dead, new = "node-10-107-32-97", "node-10-107-32-98"
     said = with_worker()
     nodes = said[HEAD]["kubernetes"]["nodes"]
@@ -361,7 +364,8 @@ def test_interrupted_removal_resumes_as_planned_although_the_reset_node_now_look
     left = now.remainder_of(saved)
     assert left is not None
     assert left.steps == saved.steps
-    # A host that was planned as dead is not drained or reset without a new, reviewed plan.
+    # If the worker was dead in the saved plan but is up now, the plan is out of date, so the host is not drained or
+    # reset unreviewed.
     assert saved.remainder_of(now) is None
 
 
@@ -372,7 +376,7 @@ def test_saved_plan_stays_valid_only_if_the_current_plan_equals_its_last_steps()
     for left in range(3):
         rest = saved._replace(steps=saved.steps[left:])
         assert rest.remainder_of(saved) == rest
-    # Changed effects, such as pod counts, do not invalidate the plan.
+    # A saved plan stays valid if only the descriptive `effects` of its steps, such as pod counts, have changed.
     later = tuple(replace(step, effects=("5 pods",)) for step in saved.steps)
     assert saved._replace(steps=later).remainder_of(saved) == saved._replace(steps=later)
     assert saved._replace(steps=saved.steps[:1]).remainder_of(saved) is None
@@ -428,7 +432,7 @@ def test_plan_steps_run_in_order_and_stop_at_the_first_failure(tmp_path: Path) -
 def test_failed_verification_after_a_step_advises_repeating_only_the_verification(
     tmp_path: Path,
 ) -> None:
-    """apply would repeat the whole step, and for an upgrade it would drain every node again."""
+    """Advising to run apply again would repeat the whole step, which for an upgrade drains every node again."""
     (tmp_path / ".k8n").mkdir()
     said: list[str] = []
 

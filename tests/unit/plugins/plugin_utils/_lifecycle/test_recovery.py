@@ -53,7 +53,7 @@ OTHER = Plan((Settings((), "cluster"),), (), "", "")
 
 
 def view(states, backup=Backup.COMPLETE, stopped=(), recorded=True):
-    """Return a stub with the attributes that recovery planning reads."""
+    """Return a stub of the planner's view of the cluster, with only the attributes that recovery planning reads."""
     hosts = test_diagnosis.cluster(LAYOUT, **states)
     live = without(
         *stopped, *(host for host in states if states[host] is not State.HEALTHY), up=True
@@ -168,7 +168,7 @@ def test_kubespray_recovery_deletes_etcd_data_if_most_members_are_unhealthy(
 
 @needs_kubespray
 def test_kubespray_recovery_still_deletes_etcd_data_before_the_obsolete_etcdctl_restore() -> None:
-    """If this test fails, Kubespray has fixed the bug: update situation.advice and etcd_no_leader."""
+    """If this test fails, Kubespray has fixed that bug. Then update situation.advice and the fix of etcd_no_leader."""
     tasks = of_role("recover_control_plane/etcd/tasks/recover_lost_quorum.yml")
     (deleted,) = [
         at

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that an upgrade is refused if the API server's metrics show requests to an API that it removes."""
+"""Test that an upgrade is refused if the API server's metrics show requests to an API that the new version removes."""
 
 from __future__ import annotations
 

@@ -109,7 +109,7 @@ def test_expiring_ca_or_kubelet_client_certificate_is_reported_instead_of_renewe
 
 
 def test_renewal_comes_after_adding_and_before_removing_workers() -> None:
-    """verify runs after each step, and requires every inventory host."""
+    """Adding must come first: verify runs after each step, and fails while an inventory host is not yet a node."""
     other = "node-10-107-32-98"
     found = {
         **with_worker(),
@@ -121,7 +121,7 @@ def test_renewal_comes_after_adding_and_before_removing_workers() -> None:
 
 
 def test_no_host_is_added_while_a_certificate_is_expired() -> None:
-    """verify would fail after the add step."""
+    """The plan is refused, because the verify run after adding the host would fail on the expired certificate."""
     found = certificate(HEAD, "/etc/kubernetes/ssl/front-proxy-client.crt", -1)
     made = planned(cluster([*HOSTS, NEW], found))
     assert made.steps == ()

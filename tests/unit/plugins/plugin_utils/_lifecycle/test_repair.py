@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the repair of drift that Kubespray can fix, and the outcome value of a plan."""
+"""Test the plan step that reverts manual changes on hosts by running Kubespray, and the `outcome` of a plan."""
 
 from __future__ import annotations
 

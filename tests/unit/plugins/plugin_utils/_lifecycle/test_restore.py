@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the refusals, the phase order and the resumption of k8n.cluster.restore."""
+"""Test when k8n.cluster.restore refuses to run, the order of its phases, and how it resumes."""
 
 from __future__ import annotations
 

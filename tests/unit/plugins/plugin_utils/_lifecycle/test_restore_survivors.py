@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that a restore that keeps the etcd data checks its keys and versions against that data."""
+"""Test a restore that keeps the surviving etcd data: the snapshot's keys and versions must fit that data."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that a step kind needs only one file and one list entry, and that released plans still load."""
+"""Test that a new type of plan step needs only one file and one list entry, and that released plans still load."""
 
 from __future__ import annotations
 
@@ -25,7 +25,10 @@ RELEASED = json.loads(Path(__file__).with_name("released_plans.json").read_text(
 
 
 def reworded(title):
-    """Return the current wording of a released title. The steps.json key must stay the same."""
+    """Translate a step title from a released plan.json to its current wording.
+
+    Only the displayed title may change; the step's key in steps.json must stay the same.
+    """
     title = re.sub("Give (.*) the data of etcd again", r"Rejoin \1 to etcd", title)
     return title.replace("Tell all hosts that etcd is", "Set the etcd endpoints on all hosts to")
 

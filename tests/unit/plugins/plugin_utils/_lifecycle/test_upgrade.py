@@ -57,10 +57,11 @@ from recorded_cluster import (
 RELEASE = obstacles.Release("2.32.0", "1.36.0", "3.7.1", ["3.5.26", "3.6.10"], [])
 CONTROLLER = "ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v2.31.0"
 BY_HAND = "ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster"
-# Delete no old snapshot: the one from before the first attempt holds the pre-upgrade data.
 NO_ROLLBACK = (
     "   No rollback: a version upgrade cannot be undone. The step stops at the first failure."
 )
+# The snapshot command of an upgrade. It turns off the deletion of old snapshots, because after a retry only the first
+# attempt's snapshot holds the pre-upgrade data.
 SNAPSHOT = ["k8n.cluster.snapshot", "-e", '{"k8n_snapshots_kept": 0}']
 QUIET = {**DRAIN, "single": []}
 LOSING = {**QUIET, "lost": ["default/bare"], "data": ["default/cache-0"], "bound": ["default/db-0"]}
@@ -404,7 +405,7 @@ def test_upgrade_is_refused_if_etcd_is_older_than_the_new_kubespray_requires() -
             [on_control_node(CONTROLLER), on_control_node(BY_HAND, purpose="If that succeeds")],
         )
     )
-    # The minimum version does not apply if the etcd version stays the same.
+    # Kubespray's minimum etcd version for an upgrade does not apply if the etcd version stays the same.
     assert planned(release=RELEASE._replace(etcd="3.6.10", etcd_from=["3.6.11"])).refused == ()
 
 
@@ -460,7 +461,8 @@ def test_saved_upgrade_plan_stays_valid_after_some_nodes_were_upgraded(tmp_path:
         now.steps[-1].effects
     )
     assert now.remainder_of(model.read(saved.text())) == now
-    # A plan is out of date if someone has since started a pod that no controller recreates.
+    # The reverse does not hold: a plan is out of date if a drain would now delete a pod that it did not list and no
+    # controller recreates.
     assert saved.remainder_of(now) is None
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Interrupt and resume an upgrade of the recorded cluster. The child runs are mocks."""
+"""Interrupt and resume an upgrade of the recorded cluster. The playbooks that apply would start are mocks."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def test_the_control_plane_is_finished_only_if_etcd_has_its_work(tmp_path, store
     plan = resumed(operation.Upgrade(done=[HEAD, ONE], waves=ORDER), [HEAD, ONE], stored=stored)
     assert executed(plan, tmp_path)[1] == [HEAD, TWO]
     assert ("kubeadm runs again" in str(plan.steps[0].effects)) == bool(stored)
-    # The finished worker's labels and taints are stored in etcd too.
+    # The labels and taints of the finished worker must be applied again too, because they are also stored in etcd.
     (again,) = (each for each in commands(plan.steps[0], [], tmp_path) if ONE in each)
     assert again[-1].endswith(",node-label,node-taint")
 
@@ -109,7 +109,8 @@ def test_node_marked_done_is_upgraded_again_if_its_version_is_old_or_its_setting
         (operation.Upgrade(prepared=HOSTS), "3.6.10", True),
         (operation.Upgrade(prepared=HOSTS), "3.6.11", False),
         (operation.Upgrade({TWO: "other settings"}, prepared=HOSTS), "3.6.10", False),
-        # The kubelet already had the new version when the earlier attempt began.
+        # Preparation is not skipped here: the kubelet already had the new version when the earlier attempt began, so
+        # its version proves nothing.
         (operation.Upgrade(waves=ORDER), "3.6.10", False),
         (operation.Upgrade(waves=[[HEAD]], done=[HEAD]), "3.6.10", False),
     ],

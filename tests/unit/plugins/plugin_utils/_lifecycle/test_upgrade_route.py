@@ -87,7 +87,7 @@ def test_upgrade_path_includes_the_newest_patch_of_every_intermediate_minor_rele
 def test_recorded_kubernetes_version_is_ignored_after_a_manual_upgrade(
     folder: Path, made_by: str, kubernetes: str
 ) -> None:
-    """Otherwise the path would repeat a Kubernetes version that the cluster has already passed."""
+    """With the outdated recorded version, the path would repeat a Kubernetes version that the cluster has passed."""
     assert find(folder, made_by).kubernetes == kubernetes
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test which nodes are drained together in a wave."""
+"""Test which nodes may be drained at the same time (in one "wave")."""
 
 from __future__ import annotations
 
@@ -79,9 +79,10 @@ def apart(key):
 def forecast(
     monkeypatch, nodes, on="abc", spec=(), allowed=1, pinned="", kind="StatefulSet", selector=""
 ):
-    """Return the forecast for replicas `on` one-letter nodes, under one budget.
+    """Return the predicted effects of draining each node, for one workload with a disruption budget.
 
-    `nodes` maps each node to its zone, or to "cordoned". `pinned` is the label to which each replica's volume is bound.
+    `on` has one letter per replica, which names its node. `nodes` maps each node to its zone, or to "cordoned".
+    `pinned` is the node label to which each replica's volume is bound.
     """
     labels = {name: {"host": name, "zone": zone} for name, zone in nodes.items()}
 

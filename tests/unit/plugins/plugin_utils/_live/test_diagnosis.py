@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the diagnosis for every combination of host states on common layouts.
+"""Test the diagnosis of a damaged cluster for every combination of host states on common layouts.
 
 The recovery actions are simulated here; the end-to-end tests run them.
 """
@@ -96,7 +96,7 @@ def after(layout, states, backup, found):
         fixed = found.hosts(State.DOWN)
     elif found.action is not Action.RECOVER_MEMBERS:
         fixed += found.lost
-        # All hosts now use the only remaining CA.
+        # The recovery also repairs the hosts that had a different CA: they now use the only remaining one.
         fixed += (name for name in states if states[name] is State.FOREIGN)
     return {**states, **dict.fromkeys(fixed, State.HEALTHY)}, backup
 

@@ -50,7 +50,10 @@ Made = list[str]
 
 @pytest.fixture(autouse=True)
 def cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """On ansible-core 2.19 and later, use a persistent fact cache: only such caches store facts as text."""
+    """On ansible-core 2.19 and later, switch to the jsonfile fact cache.
+
+    The patch applies only to persistent caches there, because only those store facts as text.
+    """
     if not CACHE:
         monkeypatch.setattr(C, "CACHE_PLUGIN", "jsonfile")
         monkeypatch.setenv("ANSIBLE_CACHE_PLUGIN_CONNECTION", str(tmp_path / "facts"))
@@ -106,7 +109,8 @@ def test_variables_are_the_same_as_without_the_patch(
     injected: bool, behaviour: str, monkeypatch: pytest.MonkeyPatch, made: Made
 ) -> None:
     monkeypatch.setattr(C, "INJECT_FACTS_AS_VARS", injected)
-    # ansible-core 2.20 and 2.21 read the setting from these places.
+    # Also set the environment variable and the module constant, from which ansible-core 2.20 and 2.21 read this
+    # setting.
     monkeypatch.setenv("ANSIBLE_INJECT_FACT_VARS", str(injected))
     monkeypatch.setattr(manager, "_INJECT_FACTS", injected, raising=False)
     monkeypatch.setattr(C, "DEFAULT_HASH_BEHAVIOUR", behaviour)
@@ -118,7 +122,7 @@ def test_variables_are_the_same_as_without_the_patch(
     assert ("_ansible_internal" in first["ansible_local"]["mine"]) is not injected
     assert first["ansible_facts"]["become_password"] == "secret"
     assert "ansible_become_password" not in first
-    # clean_facts warns about restricted names, so it must run only if needed.
+    # clean_facts warns about restricted names, so it must be called only if facts are injected as variables.
     assert ("clean_facts" in made) is injected
 
 
@@ -240,7 +244,7 @@ def test_fact_cache_is_wrapped_only_once() -> None:
 
 @pytest.mark.skipif(bool(CACHE), reason="before ansible-core 2.19 there is but one kind of cache")
 def test_in_memory_fact_cache_is_not_patched(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The memory cache returns its own objects, and Ansible modifies them."""
+    """Caching would be unsafe, because the memory cache returns its own objects and Ansible modifies them in place."""
     monkeypatch.setattr(C, "CACHE_PLUGIN", "memory")
     before = (manager.namespace_facts, manager.clean_facts)
     variables = VariableManager()

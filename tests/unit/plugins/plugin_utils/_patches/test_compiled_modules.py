@@ -52,7 +52,7 @@ def test_unrecognised_ansiballz_wrapper_is_left_unpatched_with_a_warning(
     not compiled_templates.HAS_ENGINE, reason="before ansible-core 2.19 JSON has no profiles"
 )
 def test_json_codecs_for_modules_are_preloaded_so_forked_workers_import_nothing() -> None:
-    """Run in a new process, because other tests have already imported those modules."""
+    """The check runs in a new process, because other tests have already imported those modules into this one."""
     program = f"""
 import sys
 from ansible.module_utils.common.json import Direction, get_module_decoder, get_module_encoder

@@ -158,7 +158,7 @@ def test_plugin_directories_are_part_of_the_cache_key(
 
 
 def test_template_files_are_not_cached(kept: Path) -> None:
-    """Error messages contain their file names, and Jinja2 caches them itself."""
+    """Their compiled code has the file name for error messages, so it cannot be shared. Jinja2 caches it itself."""
     environment = Once(loader=DictLoader({"a": "{{ name }}", "b": "{{ name }}"}))
     for name in ("a", "b"):
         code = environment.get_template(name).root_render_func.__code__
@@ -289,7 +289,10 @@ def test_deep_copy_of_yaml_shares_strings_but_not_lists(kept: Path) -> None:
 def test_copied_jinja2_environment_renders_with_its_own_options_despite_the_cache(
     enabled: bool, kept: Path
 ) -> None:
-    """ansible.builtin.template copies the environment, and its file may have the same text as a variable."""
+    """This case is real: ansible.builtin.template renders with a copied environment that has other options.
+
+    The text of its template file may equal that of a variable which is already in the cache.
+    """
     templar = template.Templar(DataLoader(), {"name": None})
     text = "{{ name }}a\nb"
     for _again in range(2):

@@ -70,7 +70,7 @@ def plain(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
 
 def variables() -> dict[str, Any]:
-    """Return enough variables to activate lazy wrapping, which wraps only those that a template reads."""
+    """Return test variables. There are enough to activate the patch that wraps only the variables a template reads."""
     chain = {f"v{number}": trusted(f"{{{{ v{number + 1} }}}}") for number in range(60)}
     return {
         **{f"unused{number}": number for number in range(200)},
@@ -122,7 +122,7 @@ def test_templates_give_the_same_values_and_errors_with_and_without_the_patch(
 
 @pytest.mark.usefixtures("plain")
 def test_filter_on_a_constant_runs_on_every_render_instead_of_at_compile_time() -> None:
-    """Otherwise the cache would freeze a value that should differ on each evaluation."""
+    """If Jinja2 ran the filter at compile time, the cache would freeze a value that should differ on each render."""
     compiled_templates.enable()
     numbers = itertools.count()
     templar = template.Templar(DataLoader(), {})

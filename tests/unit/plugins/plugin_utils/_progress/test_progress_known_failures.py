@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tests for each entry of the known-failures table, against real Ansible and Kubespray output."""
+"""Tests that each known failure message from Ansible or Kubespray gets the right explanation."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.failure impo
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.known import TABLE, explain
 
 KUBESPRAY = "/c/ansible_collections/kubernetes_sigs/kubespray"
-# Split the word, because ansible-test would flag it as a function call.
+# The name of urllib's function, which appears in error messages. It is split because ansible-test would flag it as a
+# call.
 OPENING = "url" + "open"
 SSH = "Failed to connect to the host via ssh: "
 ANY = "Gathering Facts", "/home/me/site.yml:1"
@@ -259,7 +260,7 @@ REAL = (
         *DOWNLOAD,
         "A download task failed, and Kubespray hides",
     ),
-    # Shortened to the part that identifies the cause.
+    # The following messages are shortened to the part that identifies the cause.
     ("WARNING: UNPROTECTED PRIVATE KEY FILE!\nPermission denied (publickey).", *ANY, "SSH ignored"),
     ("you must install the sshpass program", *ANY, "SSH password"),
     ("'dict object' has no attribute '1.99.0'", *DEFAULTS, "This Kubespray has no checksum"),

@@ -11,7 +11,8 @@ import re
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.kubeadm import REFUSALS, refused
 
-# Every check Name() of Kubernetes 1.35.4 in cmd/kubeadm/app/{preflight,phases/upgrade}, with a sample message.
+# The name of every kubeadm preflight check in Kubernetes 1.35.4 (cmd/kubeadm/app/{preflight,phases/upgrade}), with a
+# sample error message.
 NAMES = {
     "NumCPU": "the number of available CPUs 1 is less than the required 2",
     "Mem": "the system RAM (1500 MB) is less than the minimum 1700 MB",
@@ -47,7 +48,8 @@ NAMES = {
     "CoreDNSUnsupportedPlugins": "CoreDNS cannot migrate the following plugins",
     "CoreDNSMigration": "CoreDNS will not be upgraded",
 }
-# SystemVerification can fail for several reasons.
+# Samples for kubeadm's check SystemVerification, which can fail for several reasons: (check, message, part of the
+# expected explanation).
 REASONS = (
     ("SystemVerification", "cgroups v1 support is deprecated", "cgroup v1"),
     ("SystemVerification", "missing required cgroups: memory", "cgroup controller"),

@@ -28,7 +28,10 @@ NOON = 1795521600.0
 
 @pytest.fixture(autouse=True)
 def no_registered_secrets(monkeypatch):
-    """ansible-core 2.22 masks every vault value that other tests decrypted in this process, even a single digit."""
+    """Turn off ansible-core 2.22's masking of secrets.
+
+    It would mask every vault value that other tests decrypted in this process, even a single digit.
+    """
     monkeypatch.setattr(masking, "mask_secrets", None)
 
 

@@ -128,7 +128,8 @@ def replayed(included: dict[str, int], earlier: Count | None = None) -> tuple[li
         while count.done < moment.done:
             count.task_started(str(foreseen))
             foreseen += 1
-        # Handlers are not counted, so a play that starts with one begins a task earlier than its line shows.
+        # Allow a small difference: handlers are not counted, so a play that starts with one begins a task earlier than
+        # its recorded line shows.
         assert abs(count.done - moment.done) <= 2, moment
         found.append(count.total)
     assert abs(count.total - recorded[-1].known) <= 2

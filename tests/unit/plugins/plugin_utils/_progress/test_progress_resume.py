@@ -71,7 +71,7 @@ def test_play_can_be_partly_rerun_only_without_roles_handlers_serial_or_similar_
 def test_start_at_task_is_suggested_only_for_a_unique_name_with_no_skipped_dependencies() -> None:
     steps = [Step("a", False, False), Step("b", False, True), Step("c", True, True)]
     assert resume.start_at(steps, "b")
-    assert resume.start_at(steps, "c")  # only later tasks depend on c
+    assert resume.start_at(steps, "c")  # starting at c skips no task whose result is needed
     assert not resume.start_at([*steps, Step("d", False, False)], "d")
     assert not resume.start_at([*steps, Step("a", False, False)], "a")  # the name is ambiguous
     assert not resume.start_at(steps, "Gathering Facts")
@@ -135,7 +135,8 @@ def test_resume_command_skips_the_wait_for_ready_nodes_that_would_time_out_again
 @pytest.mark.parametrize(
     ("command", "failed", "waits"),
     [
-        # The playbooks of this collection detect this case themselves.
+        # No option to skip the wait is added here, because this collection's playbooks (waits=False) skip it
+        # themselves.
         ("x", NOT_READY, False),
         ("x", ONE_OF_TWO, True),
         ("x -e control_plane_node_become_ready_tries=0", NOT_READY, True),

@@ -44,7 +44,8 @@ def test_timings_are_keyed_by_playbook_plays_host_count_range_and_options() -> N
     keys = [timings.key("site.yml", ["a", "b"], hosts, ()) for hosts in (0, 1, 2, 3, 4, 7, 8)]
     assert keys == [f"site.yml a949a1043b hosts<{less}" for less in (1, 2, 4, 4, 8, 8, 16)]
     assert timings.key("site.yml", ["a", "b"], 3, ["limit=etcd"]) == f"{keys[3]} limit=etcd"
-    # The same playbook can have different plays, as with -e k8n_playbook=scale.
+    # The key must differ if the plays differ, because one playbook can run different plays, as with -e
+    # k8n_playbook=scale.
     assert timings.key("site.yml", ["a", "c"], 3, ()) != keys[3]
     assert timings.task_key(1, "a.yml:3", "x") != timings.task_key(2, "a.yml:3", "x")
 

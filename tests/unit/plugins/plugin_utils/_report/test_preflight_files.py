@@ -220,7 +220,7 @@ def test_html_headline_differs_between_the_preflight_and_verify_playbooks(
     )
     headline = text.partition("<h1>")[2].partition("</h1>")[0]
     assert headline.strip() == said
-    # The verify report omits prepare, which runs only before Kubespray.
+    # Only the preflight report mentions the prepare playbook, which is of no use after a deployment.
     for said in ("prepare fixes</span></li>", "</span> prepare fixes ", 'value="prepare"'):
         assert (said in text) == (report == "preflight")
 

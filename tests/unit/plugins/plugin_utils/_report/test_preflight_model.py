@@ -113,7 +113,8 @@ def test_per_host_k8n_checks_apply_to_that_host_and_global_ones_to_all_other_fin
             "d": {"sudo_slow": "warn"},
         },
     )
-    # node_probe has already applied the k8n_checks of host a. The cross-host check adds a problem for host c.
+    # Host a has sudo_slow switched off by its k8n_checks, which node_probe has already applied. A check between hosts
+    # adds a problem for host c.
     probes = {
         "a": probed(not_applicable=[{"id": "sudo_slow", "reason": "switched off by k8n_checks"}]),
         "b": probed(SLOW),

@@ -96,7 +96,8 @@ def test_per_host_k8n_checks_overrides_are_listed_with_their_hosts() -> None:
             "8,958 of 8,958 tested ports are open across 4,479 of 249,500 pairs of hosts: all control plane and etcd "
             "hosts with each other, and each of 497 workers with 3 of those and 3 workers.",
         ),
-        # Without workers there is no sampling: the missing pairs involve hosts that could not be tested.
+        # Without workers the text must not mention sampling: the untested pairs are those with a host that could not be
+        # tested.
         (
             {**peers(3), "sample": {**peers(3)["sample"], "pairs": 2}},
             "12 of 12 tested ports are open across 2 of 6 pairs of hosts.",

@@ -55,7 +55,7 @@ def test_probe_piped_to_the_remote_python_returns_round_trip_times_and_host_data
     assert all(0 < seconds < 5 for seconds in piped.round_trips)
     assert piped.found["measured"]["hostname"]["names"]["kernel"] == os.uname().nodename
     assert (piped.python, piped.found["python"]["path"]) == (sys.executable, sys.executable)
-    # The collector process received all of its code too.
+    # No part failed, which shows that the subprocess that collects the host data also received all of its code.
     assert piped.found["answer"]["failed"] == {}
 
 
@@ -79,7 +79,8 @@ def test_python_is_discovered_if_no_path_is_given() -> None:
 MARK = "echo k8n-cluster-python /usr/bin/python3; "
 SAY = f"printf {shlex.quote(TOKEN.decode())}; sleep 0.5; "
 ECHO = f"{MARK}sleep 0.5; {SAY}"
-# Close stdout but keep reading stdin. Writing to a shell that has exited would break the pipe at a random time.
+# A shell suffix that closes stdout but keeps reading stdin. If the shell exited instead, the test's writes would hit a
+# broken pipe at a random time.
 KEEP_READING = "; exec >&-; cat > /dev/null"
 
 

@@ -28,11 +28,11 @@ PING = Fix(
     "Correct the error that a verbose ping reports.",
     [on_control_node("ansible all -m ansible.builtin.ping -vvvv", purpose="To find the cause")],
 )
-# A traceback quotes the module's payload, a single line of over 100,000 characters.
+# A traceback line that quotes the module's payload. A real one is a single line of over 100,000 characters.
 ZIP = "    zip_data='" + "UEsDBBQAAAAIAAEOd11zbilzYwAAAHkAAAATAAAAYW5z" * 5000 + "'"
 
 
-# Recorded with ansible-core 2.17 to 2.21.
+# Real results of failed modules, recorded with ansible-core 2.17 to 2.21.
 @pytest.mark.parametrize(
     ("result", "message"),
     [

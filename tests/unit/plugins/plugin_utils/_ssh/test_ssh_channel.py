@@ -98,7 +98,7 @@ def test_open_connection_is_detected_by_its_control_socket(tmp_path, monkeypatch
         master.bind(path)
         master.listen()
         assert is_open(connection)
-    # The socket file still exists, but no process listens on it.
+    # The control socket's file still exists, but nothing listens on it, so the connection must count as closed.
     assert not is_open(connection)
 
 

@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.unreachable impor
     unreachable,
 )
 
-# Recorded with OpenSSH 9.2 and ansible-core 2.17 to 2.21 against the lab.
+# The ssh error messages below were recorded with OpenSSH 9.2 and ansible-core 2.17 to 2.21, against lab hosts.
 VIA = "Failed to connect to the host via ssh: "
 CHANGED = (
     VIA

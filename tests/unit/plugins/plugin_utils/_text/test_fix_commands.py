@@ -217,7 +217,10 @@ def messages(data, key=""):
 
 
 def test_no_role_or_playbook_has_a_command_in_a_message():
-    """The default callback escapes the message, which breaks a command. Use k8n.cluster.fail_with_fix instead."""
+    """Ansible's default callback escapes a task's message, so a command in it cannot be pasted.
+
+    Use k8n.cluster.fail_with_fix instead.
+    """
     found = [
         (path.name, message)
         for pattern in ("playbooks/**/*.yml", "roles/*/tasks/*.yml", "roles/*/vars/*.yml")

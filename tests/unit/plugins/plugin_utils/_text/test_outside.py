@@ -78,7 +78,7 @@ def test_deeply_nested_value_is_truncated_at_the_depth_limit_when_quoted_in_a_me
     shown = show(deep(100000), 5000)
 
     assert "..." in shown
-    # The depth limit cut the output, not the length limit.
+    # The output is well below the length limit, which shows that the depth limit cut it.
     assert len(shown) < 5000
 
 

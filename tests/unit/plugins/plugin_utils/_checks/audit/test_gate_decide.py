@@ -221,7 +221,7 @@ def test_report_contains_no_terminal_escape_sequences() -> None:
 
 
 FIXED = gate("options", "fails", fixed=True, waivable=False, failures=FAILING["failures"])
-# A check that fails because a value raises an error during its evaluation.
+# A Kubespray assertion that fails because evaluating one of its values raises an error.
 BROKEN = gate("version", "fails", waivable=False, failures=FAILING["failures"])
 
 
@@ -270,7 +270,7 @@ def test_waiver_of_a_check_that_cannot_be_disabled_is_rejected() -> None:
 
 
 def small(kind: str, host: str, expression: str) -> dict[str, Any]:
-    """Return one of the two Kubespray assertions that have the alias memory_low."""
+    """Return one of Kubespray's two memory assertions, which users can both waive under the name memory_low."""
     return gate(
         f"stop_if_memory_is_too_small_for_{kind}",
         "fails",

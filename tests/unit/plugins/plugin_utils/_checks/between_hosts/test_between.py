@@ -93,5 +93,5 @@ def test_comparing_a_thousand_hosts_is_fast() -> None:
     found = check.check(check.known(probes), SETTINGS, 100)
     seconds = time.process_time() - started
     assert not any(said["problems"] for said in found["hosts"].values())
-    # This takes 0.15 s on an idle machine; a pairwise comparison would take minutes.
+    # The comparison takes 0.15 s on an idle machine. The limit catches a quadratic algorithm, which would take minutes.
     assert seconds < 15

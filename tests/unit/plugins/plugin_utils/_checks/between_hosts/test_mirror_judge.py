@@ -79,11 +79,11 @@ def test_wrong_mirror_content_blocks_and_a_failed_download_makes_the_check_unkno
     found = {
         "files": [
             {"name": f"{FILES}/a", "status": 200, "error": "9 bytes with sha256:3"},
-            # The per-host download check already reports a 404.
+            # A 404 only makes this check unknown, because the per-host download check already reports it as a problem.
             {"name": f"{FILES}/b", "status": 404, "error": None},
             {"name": f"{FILES}/c", "status": None, "error": "timed out"},
             {"name": f"{FILES}/d", "status": 401, "error": None},
-            # Some servers refuse a file only when the whole file is requested.
+            # A 403 blocks here, because some servers refuse a file only when the whole file is requested.
             {"name": f"{FILES}/e", "status": 403, "error": None},
         ],
         "images": [

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tests that run network test agents locally, with a shell in place of ssh."""
+"""Run the agents that test the network between hosts as local processes, with a shell in place of ssh."""
 
 from __future__ import annotations
 
@@ -176,7 +176,7 @@ def test_agent_that_does_not_exit_is_killed():
 
 
 def test_agent_command_line_does_not_contain_the_token():
-    """The agent's source and all requests are sent on standard input."""
+    """Nothing secret can appear there, because the agent's source code and all requests are sent on standard input."""
     process = subprocess.Popen(
         shell(REAL), stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True
     )

@@ -59,7 +59,7 @@ def test_invalid_fields_in_the_first_agent_message_are_replaced_with_defaults(gr
         ("node1.example.org", None),
         ("10.1.1.1; reboot", None),
         (None, None),
-        # Python's ipaddress accepts any string as the IPv6 zone ID.
+        # Addresses with a zone ID must be rejected, because Python's ipaddress accepts any string after the %.
         ("2001:db8::1%eth0", None),
         ("2001:db8::1%\n203.0.113.66 registry", None),
         (167837953, None),

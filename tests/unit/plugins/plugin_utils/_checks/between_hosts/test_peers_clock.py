@@ -120,7 +120,7 @@ def test_check_is_skipped_for_a_single_host():
     [(0.502, ["warn"]), (0.5, []), (60.0, ["warn"]), (60.002, ["block"]), (-60.002, ["block"])],
 )
 def test_clock_offset_above_half_a_second_warns_and_above_a_minute_blocks(offset, severities):
-    """The measurement error, here 0.001 s, is subtracted before the comparison."""
+    """The measurement error, here 0.001 s, is subtracted from the offset before it is compared with the limits."""
     found: list[Any] = list(clock.judge("n3", clocks(0.0, 0.0, offset), LIMITS))
 
     assert [problem["severity"] for problem in found] == severities

@@ -188,7 +188,10 @@ def assert_crashed(found):
 
 
 def altered(path, old, new):
-    """Return a command that consumes the agent's source as usual, but runs a copy with `old` replaced by `new`."""
+    """Return a command that starts a modified network test agent, with `old` replaced by `new` in its source.
+
+    The command still reads the original source from standard input, as the real one does.
+    """
     assert old in SOURCE
     path.write_bytes(SOURCE.replace(old, new))
     other = f"open('{path}').read() if i.read(int(i.readline())) else ''"
@@ -240,7 +243,7 @@ def test_host_without_an_address_is_reported(tmp_path):
 def test_every_worker_is_tested_against_the_etcd_host_when_workers_are_split_into_batches(
     monkeypatch,
 ):
-    """Batches keep the number of open files low. Control plane and etcd hosts take part in every batch."""
+    """Workers are tested in batches to limit open files, so control plane and etcd hosts must be in every batch."""
     monkeypatch.setattr(measure, "_BATCH", 2)
     workers = [peer(number, "kube_node") for number in range(2, 7)]
 

@@ -78,7 +78,7 @@ def test_port_blocked_for_one_source_is_reported_on_the_target():
 
 
 def test_several_ports_blocked_on_one_host_are_merged_into_one_finding():
-    """A firewall that drops everything is one cause, although the ports have different sources."""
+    """The cause is one firewall, so one finding is enough, although each port is blocked for different sources."""
     dropped = dict.fromkeys(PORTS, "timeout")
     found = measured(
         {

@@ -10,7 +10,8 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import rtt
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Skipped, Unknown
 
-# Kubespray defines these values as strings, and kubespray_settings passes them on.
+# etcd's timing settings. They are strings, because Kubespray defines them so and kubespray_settings does not convert
+# them.
 SETTINGS = {"etcd": {"heartbeat_ms": "250", "election_ms": "5000"}}
 MEMBERS = ["a", "b", "c"]
 

@@ -237,8 +237,8 @@ def test_unused_ansible_cfg_beside_the_playbook_warns_only_if_the_inventory_has_
         return [problem["message"].partition(" is not read")[0] for problem in found]
 
     assert said(current, {}) == [f"{inventory} beside the inventory a"]
-    # If the ansible.cfg beside the inventory is in effect, no other is reported. If it does not exist, the one beside
-    # the playbook is expected instead.
+    # If the ansible.cfg beside the inventory is in effect, no ignored file is reported. If there is none beside the
+    # inventory, the one beside the playbook is reported if it is ignored.
     assert said(inventory, {"ANSIBLE_CONFIG": str(inventory)}) == []
     inventory.unlink()
     assert said(current, {}) == [f"{playbook} beside the playbook b"]

@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node.c
     Known,
 )
 
-# Shortened from ansible-core's base.yml and from plugin documentation.
+# Definitions of Ansible's settings, shortened from ansible-core's base.yml and from plugin documentation.
 DEFINITIONS: dict[str, dict[str, Any]] = {
     "DEFAULT_FORKS": {
         "ini": [{"section": "defaults", "key": "forks"}],
@@ -194,7 +194,7 @@ def test_fix_for_a_misspelled_section_is_only_a_rename_if_all_its_keys_are_valid
 @pytest.mark.parametrize(
     ("text", "fix"),
     [
-        # Ansible fails on a duplicate key or section.
+        # The fix must not suggest a key or section that already exists, because Ansible fails on a duplicate.
         (
             "[ssh_connection]\nssh_args = a\nansible_ssh_args = b\n",
             "Remove the line: line 2 already sets [ssh_connection] ssh_args; ansible_ssh_args is the name of the "

@@ -34,7 +34,7 @@ def in_docs(heading: str) -> set[tuple[str, str]]:
 
 
 def test_every_control_node_finding_is_listed_with_its_severity_in_the_reference_docs() -> None:
-    # The report adds controller_unknown if these checks did not run.
+    # Leave out controller_unknown, which is not in these checks' code: the report adds it if they did not run.
     control_node = {
         row for row in in_docs("Preflight: control node") if row[0] != "controller_unknown"
     }

@@ -40,7 +40,7 @@ def said(old, hosts, new):
                 said("k8s-cluster", "cp, w1", "k8s_cluster"),
             ],
         ),
-        # An inventory with both old and new group names leaves no host out.
+        # Old group names cause no finding if their hosts are also in the groups with the new names.
         (
             {
                 "kube_control_plane": ["cp"],

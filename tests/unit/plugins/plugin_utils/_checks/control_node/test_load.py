@@ -138,7 +138,8 @@ def test_forks_fix_refers_to_where_the_value_was_set(origin: str, fix: str) -> N
 @pytest.mark.parametrize(
     ("forks", "machine", "ids"),
     [
-        # Suggesting more forks than the memory or open file limit allows would only trigger another finding.
+        # forks_low is reported only if the memory and open file limits allow more forks. Otherwise following the advice
+        # would trigger another finding.
         (3, Machine(9, 24000, 500), []),
         (5, Machine(9, 24000, 500), []),
         (2, Machine(9, 24000, 500), ["forks_low"]),
@@ -364,7 +365,7 @@ def test_fix_does_not_suggest_fewer_forks_or_ulimit_if_that_would_not_solve_the_
 def test_memory_and_open_file_limits_cause_no_warning_if_sufficient_or_unknown(
     machine: Machine,
 ) -> None:
-    # Ansible never starts more workers than there are hosts.
+    # 35 forks cause no finding with 20 hosts, because Ansible never starts more worker processes than there are hosts.
     assert check([probe()] * 20, 35, machine) == []
 
 

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The control node's side of the workload test, run against a MOCK of the hosts. tests/e2e has real ones."""
+"""Simulate verify's workload test, which sends traffic between test pods, with mocks in place of the hosts.
+
+tests/e2e runs it on real hosts.
+"""
 
 from __future__ import annotations
 
@@ -34,10 +37,10 @@ def cluster_of(size):
 
 
 class Simulation:
-    """A simulated workload test.
+    """A simulated run of verify's workload test.
 
-    `fails(source, probe)` returns the fraction of attempts that fail. `pods` and `created` override the API host's
-    result of the create step.
+    `fails(source, probe)` returns the fraction of a probe's attempts that fail. `pods` and `created` override parts of
+    the result of the step that creates the test pods.
     """
 
     def __init__(self, cluster, fails=lambda source, probe: 0, pods=None, **created):
@@ -75,7 +78,7 @@ class Simulation:
         }  # fmt: skip
 
     def records(self, limit=None, planned=None):
-        """Run the steps in the order of playbooks/tasks/workload.yml and return each host's record."""
+        """Simulate the steps of playbooks/tasks/workload.yml in order, and return the results by host."""
         hosts = limit or list(self.cluster.hosts)
         planned = planned or plan.make(
             self.cluster, set(self.cluster.hosts) - set(hosts), 0, "owner"
@@ -94,7 +97,7 @@ class Simulation:
         return found
 
     def verify(self, results=None, levels=None):
-        """Evaluate the records and return the problems, keyed by (host or CLUSTER, check id)."""
+        """Evaluate the hosts' workload test results, and return the problems keyed by (host or CLUSTER, check id)."""
         self.workload = records.read(self.cluster, results or self.records())
         hosts, whole = check.judge(
             self.cluster,

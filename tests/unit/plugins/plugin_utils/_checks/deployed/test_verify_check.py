@@ -56,7 +56,7 @@ CERTIFICATES = {
     "/etc/ssl/etcd/ssl/member-n1.pem": "\n  ansible-playbook k8n.cluster.deploy -b",
     "/var/lib/kubelet/pki/kubelet-client-current.pem": f"an expired one.\n{RENEW}",
     "/var/lib/kubelet/pki/kubelet.crt": f"restarts the kubelet.\n{RENEW}",
-    # kubeadm renews neither of these two.
+    # These two files need other fixes, because kubeadm renews neither of them.
     "/etc/kubernetes/kubelet.conf": "/etc/kubernetes/kubelet.conf\n  systemctl restart kubelet",
     "/etc/kubernetes/ssl/webhook.crt": "Neither Kubespray nor Kubernetes issued this certificate",
 }

@@ -138,7 +138,8 @@ def test_stopped_member_on_an_unreachable_host_is_detected_from_the_other_member
 def test_member_is_not_reported_unhealthy_if_its_peers_reach_it_but_ansible_cannot(cluster):
     lose(cluster, "n2")
 
-    # The other members confirm the membership and health of n2, so those checks pass.
+    # Only these checks are unknown. The membership and health checks of the unreachable n2 pass, because the other
+    # members confirm both.
     assert {each.id for _place, each in judged(cluster)} == {
         "etcd_clusters_differ",
         "etcd_alarm",
@@ -482,13 +483,13 @@ def test_etcd_is_expected_on_the_control_plane_hosts_if_the_inventory_has_no_etc
         cluster.hosts[name] = type(host)(name, host.groups - {"etcd"}, host.variables)
 
     assert cluster.etcd == ["n1"]
-    # The members on n2 and n3 are then reported as outside the inventory's etcd group.
+    # n2 and n3 still run etcd members, so they are reported as members that are not in the inventory's etcd group.
     ((place, found),) = judged(cluster)
     assert (place, found["id"]) == (CLUSTER, "etcd_member_foreign")
 
 
 def test_etcd_member_name_that_is_empty_or_a_jinja_template_is_discarded(cluster):
-    """The name becomes an inventory variable, and Ansible would evaluate a template in it on the control node."""
+    """The member name becomes an inventory variable, so Ansible would run a template in it on the control node."""
     for part in cluster.found.values():
         part["etcd"]["members"][1]["name"] = "{{ lookup('pipe', 'evil') }}"
         part["etcd"]["members"][2]["name"] = ""

@@ -183,19 +183,22 @@ def test_reregistered_node_with_pods_outside_its_pod_cidr_blocks(cluster):
             ),
         )
     ]
-    # Until the first pod creates the bridge, only flannel's file has the range.
+    # A stale pod range must also be found in flannel's subnet.env, its only location until the first pod creates the
+    # bridge.
     cluster.found["n2"]["kubelet"]["ranges"] = [
         {"name": "/run/flannel/subnet.env", "address": "10.233.62.1/24"}
     ]
     ((_place, found),) = judged(kubelet, cluster)
-    # Remove flannel's file first, so that new pods wait until flannel has rewritten it.
+    # The fix must remove subnet.env before it restarts the pods, so that new pods wait until flannel has rewritten the
+    # file.
     assert found["fix"].endswith("as root:\n  rm -f /run/flannel/subnet.env\n  crictl rmp -fa")
 
 
 @pytest.mark.parametrize(
     ("ranges", "bridges"),
     [
-        # A plugin with its own IPAM blocks assigns no pod CIDR to the node, or has no such bridge.
+        # With a CNI plugin that has its own IPAM, the node has no pod CIDR or the host has no CNI bridge, so there is
+        # nothing to compare.
         ([], ["10.233.62.1/24"]),
         (["10.233.67.0/24"], []),
         (["fd00::/64"], ["10.233.62.1/24"]),
@@ -225,7 +228,8 @@ def with_flannel(cluster, *in_flannel):
 
 
 def test_reregistered_node_without_flannel_annotations_blocks(cluster):
-    # Flannel has not started on n3 yet, which another check reports.
+    # n3 lacks the annotations too, but is not reported here: flannel has not started on it yet, which another check
+    # reports.
     assert judged(kubelet, with_flannel(cluster, "n1")) == [
         (
             "n2",

@@ -43,7 +43,7 @@ def kubernetes(cluster: Cluster) -> Any:
 
 
 def judged(cluster: Cluster) -> list[tuple[str, Any]]:
-    # A copy, because tests edit the probe results and a Cluster parses them once.
+    # Work on a copy: a Cluster caches its parsed probe results, and would not see the edits that a test has made.
     cluster = replace(cluster)
     return [*nodes.judge(cluster), *pods.judge(cluster)]
 
@@ -188,7 +188,7 @@ def test_host_that_is_not_registered_as_a_node_blocks(cluster):
             if check.id != "node_missing"
         ],
     ]
-    # A host that has never joined.
+    # If the host has never joined (it has no kubelet credentials), the fix is to run the deployment again.
     cluster.found["n3"]["kubelet"]["login"] = None
     assert judged(cluster)[0][1]["fix"] == RUN_AGAIN
 
@@ -400,7 +400,7 @@ def test_node_taint_that_is_not_listed_in_node_taints_warns(cluster):
 
 
 def test_control_plane_taint_is_accepted_if_listed_in_node_taints(cluster):
-    """Kubespray's node-taint role applies the taint even to a host in kube_node."""
+    """Kubespray applies the taints in node_taints even to a host in kube_node, so the taint is intended there."""
     taint = "node-role.kubernetes.io/control-plane"
     kubernetes(cluster)["nodes"][2]["taints"] = [f"{taint}:NoSchedule"]
     assert [finding["id"] for _host, finding in judged(cluster)] == ["node_role_wrong"]
@@ -445,7 +445,7 @@ def test_node_name_with_shell_metacharacters_is_replaced_by_a_placeholder_in_fix
 
 
 def test_suggested_kubectl_commands_use_the_local_api_server_if_the_first_one_is_down(cluster):
-    """Root's kubeconfig points to the first control plane host, which may be the unreachable one."""
+    """Plain kubectl could fail, because root's kubeconfig points to the first control plane host, which is down."""
     lost = Host("n0", frozenset({"kube_control_plane"}))
     both = replace(cluster, hosts={"n0": lost, **cluster.hosts})
 
@@ -608,7 +608,7 @@ def test_daemonset_pod_missing_on_a_node_is_reported(cluster, missing, severity,
     [
         ("ovn-central-5f-a", "block"), ("ovs-ovn-a", "block"), ("kube-ovn-cni-a", "block"),
         ("kube-ovn-controller-5f-a", "block"), ("kube-multus-ds-amd64-a", "block"),
-        # These pods only monitor the network.
+        # These two pods only monitor the network, so their failure is just a warning.
         ("kube-ovn-pinger-a", "warn"), ("kube-ovn-monitor-5f-a", "warn"),
     ],
 )  # fmt: skip

@@ -6,8 +6,9 @@
 
 To regenerate recorded.json, run `K8N_KEEP_PROBES=folder make e2e`, then run this file as a script on that folder.
 
-Until then, a node's in_flannel is an assumed value except for the fault registered_anew_same_range. For every fault,
-the parts control_plane, not_enabled, pause_image and failures come from another healthy cluster.
+Some values in the current file were not recorded. A node's `in_flannel` is an assumed value, except for the fault
+registered_anew_same_range. For every fault, the keys control_plane, not_enabled, pause_image and failures come from
+another healthy cluster.
 """
 
 from __future__ import annotations
@@ -42,7 +43,7 @@ RECORDED = Path(__file__).resolve().parent / "recorded.json"
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
 SCRIPTS = sorted((ROOT / "tests" / "e2e" / "faults").glob("*.sh"))
 HEADER = re.compile(r"^# (\w+): (.+)$", re.MULTILINE)
-# Seconds from the start of a run to the first probe, and from the last probe to the evaluation.
+# The simulated seconds between the start of verify and its first probe, and between its last probe and the evaluation.
 AROUND = 5
 
 
@@ -111,7 +112,7 @@ def test_each_recorded_fault_is_reported_by_the_expected_check_on_the_expected_h
 def test_finding_for_each_recorded_fault_has_fix_commands_unless_its_script_has_a_repair_step(
     path: Path,
 ) -> None:
-    """tests/e2e runs these commands verbatim."""
+    """This matters because tests/e2e runs the commands of each fix verbatim."""
     own = path.read_text(encoding="utf-8")
     shared = re.findall(r"^# then: (\S+)$", own, re.MULTILINE)
     texts = [own, *((path.parent / name).read_text(encoding="utf-8") for name in shared)]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tests for the webhook, disruption budget and DNS checks, and for hiding findings that another finding causes."""
+"""Tests for the webhook, disruption budget and DNS checks, and for hiding findings that are symptoms of others."""
 
 from __future__ import annotations
 

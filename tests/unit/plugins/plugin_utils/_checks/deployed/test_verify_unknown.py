@@ -211,7 +211,7 @@ def test_probe_result_saved_by_release_0_1_0_is_still_valid_under_the_current_sc
 
 
 def test_cause_and_symptom_table_has_no_cycle():
-    """In a cycle every finding would be suppressed, and the run would pass."""
+    """With a cycle, each finding in it would be hidden as the symptom of another, and verify would pass."""
     graph = graphlib.TopologicalSorter()
     for effect, explained_by, _where in causes._CAUSES:
         graph.add(effect, *explained_by)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tests for the workload test from plan to findings, with simulated hosts."""
+"""Tests for verify's traffic test between pods, from choosing the probes to the findings, with simulated hosts."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def failing(kinds, source=None, target=None, share=1):
 
 
 def cut_off(node):
-    """Return a `fails` function: the node's pods are isolated, and some Service traffic fails on all nodes."""
+    """Return a failure model for Simulation: the pods of `node` are isolated, and half of all Service traffic fails."""
 
     def fails(host, probe):
         if probe["kind"] == "kubelet":

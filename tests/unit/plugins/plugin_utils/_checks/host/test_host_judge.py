@@ -29,7 +29,7 @@ PROBLEM = warn("a_bad", "a is bad.", "Fix it.")
 
 @pytest.fixture
 def subject(monkeypatch):
-    """Return a function that replaces all evaluators with a single fake one."""
+    """Return a function that replaces all modules that turn host data into findings with a single fake one."""
 
     def put(function, **more):
         module = SimpleNamespace(CHECKS=CHECKS, judge=function, **more)
@@ -99,7 +99,7 @@ def test_control_characters_from_a_host_are_sanitised_in_findings(subject):
 
 
 def test_check_that_crashes_midway_still_reports_its_earlier_findings(subject):
-    """If an evaluator crashes halfway, its remaining checks must not be reported as passed."""
+    """If a check module crashes halfway, the checks that it has not reached must not be reported as passed."""
 
     def function(_found, _host):
         yield PROBLEM
@@ -120,7 +120,7 @@ def test_data_request_sent_to_a_host_includes_the_options_of_every_check_module(
 
 
 def test_no_two_check_modules_use_the_same_key_in_the_data_request_sent_to_a_host():
-    """With a shared key, one evaluator's request would overwrite another's."""
+    """The requests of all check modules are merged into one dictionary, so a shared key would overwrite one of them."""
     settings = {"directories": {"etcd": "/srv/etcd"}, "ports": [], "downloads": {}}
     member, worker = (
         Host("n1", frozenset({group}), settings=settings, thresholds=THRESHOLDS)

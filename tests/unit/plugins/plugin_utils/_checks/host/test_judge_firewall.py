@@ -28,7 +28,7 @@ OPEN_PORTS = """-A INPUT -p tcp -m multiport --dports 6443,10250 -j ACCEPT
 -A INPUT -p udp -m udp --dport 4789 -j ACCEPT
 """
 FROM_PODS = f"-A INPUT -s {PODS} -j ACCEPT\n"
-# Models of the filter rules on a live node.
+# Samples of the iptables filter rules that Kubernetes components create on a live node.
 KUBE_PROXY = """:KUBE-FORWARD - [0:0]
 :KUBE-FIREWALL - [0:0]
 :KUBE-NODE-PORT - [0:0]

@@ -175,7 +175,8 @@ def test_missing_kernel_config_file_blocks_only_a_host_that_has_not_joined_yet()
             "kubeadm_ignore_preflight_errors: [SystemVerification].",
         )
     ]
-    # kubeadm loads the configs module, which provides /proc/config.gz.
+    # A missing kernel configuration is no problem if the module `configs` is loadable, because kubeadm loads it to get
+    # /proc/config.gz.
     loadable = {**ALL, "configs": "loadable"}
     assert judged(FRESH, modules=loadable, config=None).problems == []
     assert judged(FRESH, modules=ALL, config=None, kubeadm={"joined": True}).problems == []

@@ -145,7 +145,7 @@ def test_run_interrupted_during_kubeadm_join_blocks(groups, found, left):
 @pytest.mark.parametrize(
     ("groups", "found", "ignored"),
     [
-        # The kubelet already has its own kubelet.conf.
+        # The join has finished: the kubelet already has its own kubelet.conf.
         (NODE, {"joining": True, "ca": True, "joined": True}, []),
         (PLANE, {"joining": True, "ran": True, "networks": ["x.conf"]}, []),
         (PLANE, {"joining": True, "ca": True}, []),

@@ -76,7 +76,7 @@ def test_warning_states_that_every_lookup_fails_if_no_name_server_responds():
 
 
 def test_fix_for_an_unresponsive_cluster_dns_suggests_verify_instead_of_another_name_server():
-    """A deployed host lists the cluster DNS in resolv.conf, but that server responds only once the cluster is up."""
+    """A deployed host lists the cluster DNS in resolv.conf. If that is down, the cluster needs repair, not the file."""
     host = Host(
         "n1",
         frozenset(),

@@ -40,7 +40,7 @@ def judged(found=None, **variables):
     [
         {"ip": "10.0.0.5"},
         {"ip": "10.0.0.5", "ip6": "fd00:0::5"},
-        # A NAT address is not assigned to any interface.
+        # access_ip and ansible_host may be NAT addresses, so they need not be assigned to an interface.
         {"ip": "10.0.0.5", "access_ip": "203.0.113.9", "ansible_host": "203.0.113.9"},
     ],
 )

@@ -135,7 +135,7 @@ def test_ports_used_by_the_existing_cluster_are_not_a_problem():
     assert judged(
         taken(6443, "kube-apiserver", 7),
         taken(6443, "kube-apiserver", 7, address="::"),
-        # The kernel truncates process names to 15 characters.
+        # "kube-controller" is kube-controller-manager, whose process name the kernel truncates to 15 characters.
         taken(10257, "kube-controller", 8),
         taken(4789, protocol="udp"),
     ) == [

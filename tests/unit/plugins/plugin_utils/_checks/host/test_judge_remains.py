@@ -39,7 +39,7 @@ def judged(paths=(), units=(), node_name=None, engine="containerd", root=True):
 
 def test_fresh_host_passes():
     assert judged() == []
-    # Kubespray replaces the distribution's containerd with its own.
+    # A running containerd is no problem, because Kubespray replaces the distribution's containerd with its own.
     assert judged(units=["containerd.service"]) == []
 
 

@@ -78,7 +78,7 @@ def test_selinux_check_is_unknown_without_settings():
 
 def test_apparmor_without_its_parser_warns():
     assert judged(apparmor=True, apparmor_parser=True, family=["arch"]) == []
-    # Kubespray installs the parser on the Debian family.
+    # A missing parser is no problem on the Debian family, where Kubespray installs it.
     assert judged(apparmor=True) == []
     assert judged(apparmor=None) == [
         Unknown("apparmor_missing", "Cannot determine from /sys whether AppArmor is enabled.")

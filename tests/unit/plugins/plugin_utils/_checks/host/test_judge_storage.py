@@ -19,7 +19,7 @@ DIRECTORIES = {
     "config": "/etc/kubernetes",
 }
 ALL = frozenset({"kube_control_plane", "kube_node", "etcd"})
-# A host with a separate disk for etcd, and /tmp on tmpfs.
+# The mounts of a sample host, which has a separate disk for etcd and /tmp on tmpfs.
 ROOT = {
     "type": "ext4",
     "read_only": False,
@@ -222,7 +222,7 @@ def test_read_only_root_of_an_immutable_os_passes():
             "etc": {"path": "/etc", "mount": "/tmp"},
             "remote_tmp": {"path": REMOTE_TMP["path"], "mount": "/tmp"},
         },
-        # Fedora CoreOS reports its composefs root like this.
+        # A read-only root with no free space is how Fedora CoreOS reports its composefs root.
         "mounts": {
             **MOUNTS,
             "/": {**ROOT, "type": "overlay", "read_only": True, "free_mb": 0, "size_mb": 6},

@@ -78,7 +78,7 @@ def test_healthy_host_passes():
 
 
 def test_sles_is_unsupported_even_though_kubespray_lists_suse():
-    """Kubespray fails on this host with "SLES is not a known OS"."""
+    """Ansible names this distribution SLES, not Suse, so Kubespray would fail with "SLES is not a known OS"."""
     found = {"os": {"id": "sles", "name": "SLES", "version": "15.6"}}
     wanted = {"distributions": ["Suse", "openSUSE Leap"], "any": False}
 
@@ -396,7 +396,7 @@ RAN = {"ran": True, "joined": True}
         ({"cgroup": ACCEPTED}, {}, "kubeadm 1.35.4 will fail its SystemVerification check",
          "kubeadm_ignore_preflight_errors: [SystemVerification]"),
         ({"kubeadm": IGNORED}, {}, "kubelet 1.35.4 will not start", "kubelet_fail_cgroup_v1: false"),
-        # kubeadm does not repeat its checks on a joined host, but the kubelet still gets the setting.
+        # On a joined host only the kubelet is named, because kubeadm does not repeat its preflight checks there.
         ({}, RAN, "kubelet 1.35.4 will not start", "kubelet_fail_cgroup_v1: false"),
     ],
 )  # fmt: skip

@@ -69,7 +69,8 @@ def of_files(root, files, joined=False, **variables):
     [
         (f"{STALE} = 1", {}, ["block"]),
         ("net.bridge.bridge-nf-call-iptables=1", {}, ["block"]),
-        # Kubespray may have nothing to change, and then does not reload the file.
+        # The stale key is only a warning if Kubespray may have nothing to change in the file, because it then does not
+        # reload it.
         (f"{STALE} = 1\n{FORWARD}=1", {}, ["warn"]),
         (f"{STALE} = 1", {"joined": True}, ["warn"]),
         (f"{STALE} = 1", {"sysctl_ignore_unknown_keys": "True"}, []),
@@ -113,7 +114,7 @@ def test_fix_command_comments_out_only_unknown_sysctl_keys_and_quotes_them_for_t
     kept = f"{FORWARD} = 0\n"
     result = of_files(tmp_path, {FILE: f"{kept} {STALE} = 1\nx/$(touch y)'/e;=1\n"})
     (command,) = result.problems[0]["commands"]
-    # A shell must read the line, as when a user pastes it: its quoting is under test.
+    # Run the printed command through a shell, as a user who pastes it would, to test its quoting.
     subprocess.run(command["line"].replace(f"/{FILE}", FILE), shell=True, cwd=tmp_path, check=True)
     assert sysctl.settings((tmp_path / FILE).read_text()) == sysctl.settings(kept)
     assert not (tmp_path / "y").exists()

@@ -102,7 +102,8 @@ def test_cluster_that_matches_the_inventory_passes(tmp_path: Path) -> None:
 
 def test_any_inventory_passes_before_the_first_installation(tmp_path: Path) -> None:
     assert found(states=dict.fromkeys(HOSTS, NONE), folder=tmp_path) == []
-    # An interrupted installation has an API server on the first host only.
+    # A control plane host without an API server is accepted, because an interrupted installation leaves one on the
+    # first host only.
     assert found({"kube_control_plane": ["n1", "n2"]}) == []
 
 
@@ -146,7 +147,7 @@ def test_etcd_or_control_plane_group_change_is_accepted_only_if_it_matches_the_p
 
 
 def test_etcd_members_are_not_compared_if_the_inventory_has_no_ip(tmp_path: Path) -> None:
-    """Kubespray takes the address from host facts if the inventory has only an SSH name or address."""
+    """Without `ip`, Kubespray takes a member's address from facts, so the inventory has no address to compare."""
     by_name = {name: {"ansible_host": f"{name}.example"} for name in HOSTS}
     result = kept.check(GROUPS, by_name, SETTINGS, LIVE, None)
     assert result["cluster"]["problems"] == []
@@ -172,7 +173,7 @@ def test_changed_first_control_plane_host_is_reported() -> None:
         "In the inventory the group kube_control_plane is n2, n1; the live cluster's control plane is n1 (the hosts "
         "that run an API server). The order matters, especially the first host."
     )
-    # A host that could not be queried may run an API server.
+    # There is no finding if n2 could not be queried, because it may be running an API server.
     for silent in ({}, {"n2": {"unreachable": True, "msg": "No route to host"}}):
         assert found({"kube_control_plane": ["n2", "n1"]}, states={**silent, "n1": RUNS}) == []
 
@@ -227,7 +228,7 @@ def test_removing_a_control_plane_host_from_the_inventory_blocks(tmp_path: Path)
     ]
     (moved,) = found(states={}, folder=tmp_path)
     assert moved["id"] == "cluster_member_moved"
-    # Removing the first host needs a plan too, and it cannot be moved to second place.
+    # Removing the first control plane host from the inventory blocks too, and so does moving it to second place.
     two["kube_control_plane"] = ["n4", "n1"]
     (tmp_path / deployed.FILE).write_text(deployed.of_groups(two, addresses).text())
     (left,) = found({"kube_node": ["n1", "n2", "n3"]}, states={}, folder=tmp_path)
@@ -245,7 +246,7 @@ def test_removing_a_control_plane_host_from_the_inventory_blocks(tmp_path: Path)
 def test_fix_suggests_restoring_a_removed_control_plane_host_at_its_original_position(
     tmp_path: Path,
 ) -> None:
-    """Appending the host would change the order, which is reported too."""
+    """Appending the host at the end instead would change the group's order, which would cause another finding."""
     three = {**GROUPS, "kube_control_plane": ["n1", "n4", "n2"]}
     addresses = {name: each["ip"] for name, each in ADDRESSES.items()}
     (tmp_path / ".k8n").mkdir()

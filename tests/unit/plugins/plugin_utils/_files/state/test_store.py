@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that every state file either loads completely or is left untouched.
+"""Test that every state file in .k8n either loads completely or is left untouched.
 
-released/ holds files that a released version wrote.
+The sample files in released/ were written by a released version of this collection.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tests for the catalog of Kubespray's checks (gates), using small fake task trees."""
+"""Tests for finding Kubespray's assertion tasks ("gates") in its source, using small fake task trees."""
 
 from __future__ import annotations
 
@@ -131,7 +131,8 @@ def test_binary_or_unreadable_file_is_named_in_the_error(
     else:
         path.write_bytes(content)
     if folder == "defaults" and content == b"- name: a\0\n":
-        # A defaults file is only searched for ignore_assert_errors; Ansible reports its syntax errors later.
+        # A syntax error in a defaults file is not an error here: the file is only searched for ignore_assert_errors,
+        # and Ansible reports the error later.
         assert len(found(root)) == 1
         return
     with pytest.raises(KubesprayError) as caught:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tests for selecting the host facts that the evaluation of a gate needs."""
+"""Tests for selecting the host facts that are needed to evaluate one of Kubespray's assertions."""
 
 from __future__ import annotations
 
@@ -23,7 +23,8 @@ FACTS = {
         ("{{ ansible_facts['kernel'] }} {{ env }}", ["ansible_kernel", "ansible_env"]),
         # The fact's name appears only as a filter argument.
         ("{{ groups.all | map('extract', hostvars, 'ansible_default_ipv4') }}", ["ansible_default_ipv4"]),
-        # If no fact is mentioned, all are kept: a host with no facts would look as if none had been gathered.
+        # If the template mentions no fact, all facts are kept, because an empty set would look as if none had been
+        # gathered.
         ("{{ nothing }}", list(FACTS)),
     ],
 )  # fmt: skip

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tests that trace a fake Kubespray's playbook with the real Ansible and evaluate its checks (gates)."""
+"""Tests that follow a fake Kubespray's playbook with the real Ansible, and evaluate its assertions ("gates")."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from packaging.version import Version
 
 DRIVER = Path(__file__).parent / "audit_tree.py"
 FACTS = {"ansible_os_family": "Debian", "ansible_facts": {"os_family": "Debian"}}
-# Before ansible-core 2.19, a template evaluates to a string.
+# True if templates keep their native types. Before ansible-core 2.19, a template evaluates to a string.
 NATIVE = Version(core_version) >= Version("2.19")
 ON = "  when: not ignore_assert_errors\n"
 
@@ -223,7 +223,7 @@ def test_fail_task_reports_its_conditions_and_message(tree: Tree) -> None:
 
 
 def test_audit_overrides_ignore_assert_errors_with_false(tree: Tree) -> None:
-    """The audit reports what would happen with the checks enabled."""
+    """The audit must report what Kubespray's assertions would do, even if the user has disabled them."""
     tree.roles(check="- name: Stop\n  fail: {msg: no}\n" + ON)
     result = tree.audit({"h1": {"ignore_assert_errors": True}}, play_vars={"size": "small"})
     assert states(result) == {"stop": {"h1": "fails"}}
@@ -348,7 +348,7 @@ def test_templated_include_role_is_resolved_per_host(tree: Tree) -> None:
         "only_a": {"h1": "passes", "h2": "not_run"},
         "only_b": {"h1": "not_run", "h2": "fails"},
     }
-    # A gate that the playbook never reaches is still listed in the report.
+    # An assertion that the playbook never reaches is still listed in the report, as "not_run".
     assert {gate["id"]: gate["state"] for gate in result["report"]} == {
         "only_a": "passes",
         "only_b": "fails",
@@ -373,7 +373,7 @@ def test_audit_follows_a_play_that_targets_a_group_created_by_group_by(tree: Tre
 
 
 def test_missing_role_is_not_an_error_if_its_include_is_skipped(tree: Tree) -> None:
-    """Kubespray has no role network_plugin/none, and skips that include on every host."""
+    """This case is real: Kubespray has no role network_plugin/none, and skips that include on every host."""
     tree.roles(
         "main",
         main="- include_role: {name: 'plugin_{{ plugin }}'}\n  when: plugin != 'none'\n"
@@ -468,7 +468,7 @@ def test_assert_that_raises_a_template_error_fails_and_cannot_be_waived(tree: Tr
         True,
         "passes",
     )
-    # The task's own message would mislead: the version is malformed, not old.
+    # The assertion's own fail_msg must not be shown, because it would mislead: the version is malformed, not too old.
     assert "too old" not in found["h1"]["message"]
     assert found["h1"]["values"] == [["given", "'v1.33.1'"]]
     [gate] = result["report"]

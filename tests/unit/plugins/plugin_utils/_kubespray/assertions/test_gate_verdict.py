@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tests for merging several verdicts for the same gate and host."""
+"""Tests for merging several results of the same Kubespray assertion on the same host."""
 
 from __future__ import annotations
 

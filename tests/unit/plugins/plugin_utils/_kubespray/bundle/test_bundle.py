@@ -191,7 +191,7 @@ def test_image_that_lacks_a_requested_architecture_is_an_error(
 def test_failed_image_fetch_does_not_delete_the_previously_fetched_copy(
     remote: Path, tmp_path: Path
 ) -> None:
-    """For example, a second architecture is added while there is no internet access."""
+    """This happens, for example, if the user adds a second architecture to a bundle without internet access."""
     PAUSE.fetch(tmp_path)
     (tmp_path / "bin" / "skopeo").write_text("#!/bin/sh\nexit 1\n")
     with pytest.raises(fetch.FetchError):
@@ -200,7 +200,7 @@ def test_failed_image_fetch_does_not_delete_the_previously_fetched_copy(
 
 
 def test_kubeadm_lists_images_even_if_the_bundled_binary_is_not_executable(tmp_path: Path) -> None:
-    """A USB drive may be mounted noexec, and its files may lack the executable bit."""
+    """The bundle may be on a USB drive that is mounted noexec, or whose files lack the executable bit."""
     address = "https://dl.k8s.io/kubeadm"
     program = tmp_path / "files" / "dl.k8s.io" / "kubeadm"
     program.parent.mkdir(parents=True)
@@ -243,7 +243,7 @@ def test_partial_download_with_wrong_content_is_restarted(
 
 
 def test_checksum_without_an_algorithm_is_rejected(web: str, tmp_path: Path) -> None:
-    """Older Kubespray releases used this format."""
+    """Older Kubespray releases wrote checksums without the "sha256:" prefix."""
     with pytest.raises(fetch.FetchError) as caught:
         fetch.fetch([file(web, checksum=sha(BODY)[7:])], tmp_path, lambda _text: None)
     assert str(caught.value) == (

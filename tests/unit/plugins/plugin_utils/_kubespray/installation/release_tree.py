@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Builders for fake installations that contain only the files that the code inspects."""
+"""Builders for fake Kubespray installations, with only the files that the controller role's code inspects."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def kubespray_files(path: Path) -> None:
 
 
 def install(release: Path) -> Path:
-    """Create a working release, without the release.json that marks it as complete."""
+    """Create a fake installation of Kubespray and its venv, without the release.json that marks it as complete."""
     (release / "venv" / "bin").mkdir(parents=True)
     (release / "venv" / "bin" / "python").symlink_to(sys.executable)
     for name, version in {

@@ -103,7 +103,7 @@ def test_full_disk_leaves_no_installation_directories_behind(
 def test_installation_in_progress_is_detected_on_macos_without_proc(
     directory: Path, release: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """macOS has no /proc, but an installation that another run is still creating must not be removed."""
+    """Even without /proc, an installation that another process is still creating must not be removed."""
     monkeypatch.setattr(folders, "_PROCESSES", Path("/nowhere"))
     mark = folders.run(os.getpid())
     folders.make(directory, release, mark)
@@ -121,7 +121,7 @@ def test_installation_is_in_progress_only_while_the_installing_process_exists(
     assert not folders.is_being_installed(release)
     folders.make(directory, release, MARK)
     assert folders.is_being_installed(release)
-    # The PID of an exited process can be reused.
+    # A marker with a live PID but another start time is stale, because the PID has been reused.
     (release / folders.MARK).write_text(f"{os.getpid()} 1")
     assert not folders.is_being_installed(release)
     with subprocess.Popen(["true"]) as ended:

@@ -43,7 +43,7 @@ def test_second_run_fails_with_the_pid_of_the_lock_holder(
         f"Another run of k8n.cluster.controller, process {other.pid}, is using {tmp_path}. Wait for it to finish, "
         "then run the playbook again."
     )
-    # The holder can take the lock again, for example in a later role.
+    # The process that holds the lock can take it again, for example in a later role of the same playbook.
     lock.take(tmp_path, mark(other))
 
 
@@ -82,7 +82,7 @@ def test_lock_file_with_invalid_content_is_ignored(tmp_path: Path, text: str) ->
 def test_lock_excludes_a_second_run_even_if_flock_is_unsupported(
     tmp_path: Path, other: subprocess.Popen[bytes], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Locking a directory fails on NFS, which may hold the home directory."""
+    """flock() on a directory fails on NFS, where a user's home directory may be."""
 
     def refused(*_arguments: object) -> None:
         raise OSError(errno.EBADF, "Bad file descriptor")

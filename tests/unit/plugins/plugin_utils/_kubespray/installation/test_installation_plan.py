@@ -30,7 +30,7 @@ ELSEWHERE = Path("/nowhere")
 
 @pytest.fixture(autouse=True)
 def own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Give the plan a fake copy of this collection, and stub the lookup of remote git refs."""
+    """Point the installer at a small fake copy of this collection, and stub its lookup of remote git refs."""
     path = tmp_path / "own"
     write(path / "galaxy.yml", "build_ignore: [.cache]")
     write(path / "plugins" / "a.py", "1")
@@ -136,7 +136,7 @@ def test_changing_the_ara_python_or_lock_file_option_requires_a_new_installation
 
 
 def test_changing_the_wheelhouse_or_proxy_option_reuses_the_installation(tmp_path: Path) -> None:
-    """These options change only where the same packages are downloaded from."""
+    """No reinstall is needed, because these options only change where the same packages are downloaded from."""
     complete(make(tmp_path))
     assert make(tmp_path, wheelhouse=str(tmp_path), proxy="http://p:1").ready
 
@@ -155,7 +155,7 @@ def test_tag_can_be_pinned_to_its_commit(tmp_path: Path) -> None:
     made = make(tmp_path, f"v3@{'3' * 40}")
     assert (made.origin.version, made.origin.identity) == ("v3", "3" * 40)
     assert "This commit is not pinned" not in made.text()
-    # The installed release matches with or without the pin.
+    # Once installed, the release is reused whether or not the request pins the commit with @.
     complete(made)
     assert make(tmp_path, "v3").ready
     assert make(tmp_path, f"v3@{'3' * 40}").ready
@@ -181,7 +181,7 @@ def test_moved_tag_is_installed_again_if_its_new_commit_is_pinned(
     monkeypatch.setattr(origin, "remote_refs", lambda *_: {"refs/tags/v3": "4" * 40})
     made = make(tmp_path, f"v3@{'4' * 40}")
     assert (made.ready, made.origin.identity) == (False, "4" * 40)
-    # With both commits installed, the pin selects the release.
+    # With both commits of the tag installed, the commit after the @ selects which one is used.
     complete(made)
     monkeypatch.delattr(origin, "remote_refs")
     for commit in ("3" * 40, "4" * 40):
@@ -242,7 +242,7 @@ def test_incomplete_installation_is_reported_and_replaced(tmp_path: Path) -> Non
 def test_installation_in_a_copied_cluster_directory_is_treated_as_incomplete(
     tmp_path: Path,
 ) -> None:
-    """A venv works only at the path where it was created."""
+    """A copied installation cannot be reused, because a venv works only at the path where it was created."""
     one = complete(make(tmp_path / "prod"))
     shutil.copytree(tmp_path / "prod", tmp_path / "staging", symlinks=True)
     made = make(tmp_path / "staging")

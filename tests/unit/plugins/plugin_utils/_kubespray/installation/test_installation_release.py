@@ -94,7 +94,7 @@ def test_removed_python_interpreter_is_reported(sound: Path) -> None:
 
 
 def test_packages_are_reported_missing_after_a_system_python_upgrade(sound: Path) -> None:
-    """The upgraded python3 starts, but uses a different site-packages directory."""
+    """After the upgrade the venv's python3 still starts, but looks in a site-packages directory of another version."""
     (sound / "venv" / "lib" / MINOR).rename(sound / "venv" / "lib" / "python3.2")
     assert "  - ansible==11.13.0: not installed" in lacks(sound)
 

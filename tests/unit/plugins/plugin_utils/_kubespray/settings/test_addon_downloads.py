@@ -197,7 +197,7 @@ def test_image_pinned_by_digest_is_fetched_by_that_digest_for_all_architectures(
 def test_addon_image_that_cannot_be_fetched_is_listed_as_missing_in_the_bundle_manifest(
     monkeypatch, tmp_path
 ):
-    """curl, kubeadm and skopeo are mocks."""
+    """The commands curl, kubeadm and skopeo are mocked, so nothing is downloaded."""
 
     def skopeo(*_argv):
         raise fetch.FetchError("manifest unknown")

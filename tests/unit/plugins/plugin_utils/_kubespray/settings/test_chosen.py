@@ -50,7 +50,10 @@ Given = Callable[..., Chosen]
 
 @pytest.fixture
 def given(tmp_path: Path) -> Given:
-    """Return a factory for Chosen: keywords are k8s_cluster group variables, `files` are more inventory files."""
+    """Return a factory for Chosen, the user's Kubespray settings.
+
+    Keyword arguments become group variables of k8s_cluster, and `files` holds more inventory files.
+    """
     defaults = tmp_path / "kubespray/roles/kubespray_defaults/defaults/main/main.yml"
     defaults.parent.mkdir(parents=True)
     defaults.write_text(DEFAULTS)
@@ -115,7 +118,7 @@ def test_templated_setting_is_compared_by_its_rendered_value_on_each_host(given:
 
 
 def test_host_independent_template_is_evaluated_once(given: Given) -> None:
-    """Otherwise each of a thousand hosts would load the variables of a thousand hosts."""
+    """Evaluating it per host would be quadratic: each host would load the variables of all the others."""
     others = (
         "{{ groups['all'] | map('extract', hostvars, 'ip') | list }} {{ hostvars.n1.ansible_host }}"
     )
@@ -132,7 +135,7 @@ def test_moving_the_inventory_is_not_a_change(given: Given) -> None:
 
 
 def test_setting_digests_are_stable_across_ansible_versions_and_runs(given: Given) -> None:
-    """A templated number may be 120 or '120', and the union filter returns its items in any order."""
+    """The digest must not depend on whether a template yields 120 or '120', nor on the order that `union` returns."""
     number = given(kubelet_max_pods="{{ 100 + 20 }}").digests
     assert given(kubelet_max_pods=120).digests == given(kubelet_max_pods="120").digests == number
     names = [f"x{number}" for number in range(20)]
@@ -249,7 +252,7 @@ def test_changed_setting_is_shown_with_old_and_new_value_and_the_file_that_sets_
 def test_changed_secret_is_reported_without_its_value_being_shown_or_stored(
     given, content, monkeypatch
 ):
-    # From ansible-core 2.19 on, the command line sets up this context.
+    # Set up the global vault context that ansible-core 2.19 and later need, which the command line normally does.
     if context := getattr(ansible_vault, "VaultSecretsContext", None):
         monkeypatch.setattr(context, "_current", context([("default", VaultSecret(PASSWORD))]))
 

@@ -70,7 +70,10 @@ HOSTS = {
 
 
 def content(number: int) -> dict[str, Any]:
-    """Return the variables of source `number`: the LADDER names from that index on, and its part of `mapping`."""
+    """Return the variables that source number `number` defines: LADDER[number:], and its own keys in `mapping`.
+
+    Each value is the source's name. So if precedence is right, LADDER[n] ends up with the name of source n.
+    """
     steps: dict[str, Any] = dict.fromkeys(LADDER[number:], list(SOURCES)[number])
     return {**steps, "mapping": {"of": number, f"by_{number}": number}}
 

@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.va
 
 Make = Callable[..., Values]
 
-# Shortened from Kubespray v2.31.0.
+# Kubespray's default download URLs, shortened from v2.31.0.
 DEFAULTS = """
 github_url: https://github.com
 argocd_install_url: "https://raw.githubusercontent.com/argo-cd/v{{ argocd_version }}/install.yaml"
@@ -61,7 +61,8 @@ PUBLIC = [
     [
         {},
         {**PLACES, **OFFLINE, "k8n_images": {"coredns/coredns:v1": "sha256:1"}},
-        # Kubespray's sample inventory overrides each file's URL rather than each server's.
+        # The offline settings in Kubespray's sample inventory override the URL of each file, not the base URL of each
+        # server.
         {**PLACES, "etcd_download_url": "{{ files_repo }}/github.com/etcd.tar.gz"},
     ],
     ids=["nothing set", "a bundle served", "the user's own offline settings"],

@@ -23,7 +23,7 @@ from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import NAME, ROOT, needs_kubespray
 from packaging.specifiers import SpecifierSet
 
-# Include the releases that `nox -s gates` installs.
+# The other Kubespray releases on this machine, which `nox -s gates` installs.
 OTHERS = sorted(Path.home().glob(f".ansible/kubespray/*/{NAME}"))
 INSTALLED = {**{path.parents[2].name: path for path in OTHERS}, "installed": ROOT}
 
@@ -52,7 +52,8 @@ def nulls(value: Any, path: str = "") -> list[str]:
 def test_all_settings_are_resolved_for_a_real_kubespray(root: Path) -> None:
     found = read(root)
     assert tuple(found) == collect.KEYS
-    # Calico detects its MTU and has no minimum kernel. Neither an offline mirror nor a proxy is configured.
+    # Only these settings may be None: Calico detects its MTU and has no minimum kernel, and neither an offline mirror
+    # nor a proxy is configured.
     closed = ["downloads.files_repo", "downloads.registry_host"]
     assert nulls(found) == [
         "network.mtu",

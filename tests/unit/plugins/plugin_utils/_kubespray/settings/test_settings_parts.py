@@ -429,7 +429,7 @@ def test_kubeadm_images_are_listed_for_a_custom_registry(values: Make) -> None:
         }
         for name in names
     ]
-    # skip_downloads is used, for example, if the hosts already have the images.
+    # No images are listed with skip_downloads, which users set if the hosts already have the images.
     assert downloads.read(values(**given, skip_downloads=True), None)["images"] == []
 
 
@@ -504,7 +504,8 @@ def test_invalid_registry_names_are_reported_with_a_correction(values: Make) -> 
     found = images.wrong(
         values(
             registry_host="http://127.0.0.1:5000/home/",
-            # These two derive from registry_host, so only registry_host is reported.
+            # These two variables are invalid only because they derive from registry_host, so only registry_host is
+            # reported.
             kube_image_repo=trusted("{{ registry_host }}"),
             quay_image_repo=trusted("{{ registry_host }}/quay"),
             gcr_image_repo="gcr.io/Team",

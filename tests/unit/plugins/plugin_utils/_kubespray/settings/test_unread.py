@@ -40,7 +40,7 @@ def find(given: dict[str, Any], directory: Path | None = None) -> list[Unread]:
         ("upstream_dns_server", "upstream_dns_servers"),
         # A variable of an earlier Kubespray release.
         ("etcd_kubeadm_enabled", ""),
-        # A variable of another component (docker_...) is not suggested, however similar its name.
+        # docker_fedora_repo_base_url is similar, but is not suggested, because it belongs to another component.
         ("containerd_fedora_repo_base_url", ""),
         # Add-ons removed in Kubespray 2.31. The sample inventory still lists deploy_netchecker.
         ("dashboard_enabled", ""),
@@ -69,7 +69,7 @@ def test_known_or_user_defined_variable_is_not_reported(name: str) -> None:
 
 @pytest.mark.parametrize("value", [None, False, "", [], {}])
 def test_unused_variable_with_an_empty_value_is_reported_only_if_misspelt(value: Any) -> None:
-    # The sample inventory of Kubespray 2.31 sets this variable.
+    # An empty unused variable is not reported, because the sample inventory of Kubespray 2.31 itself sets this one.
     assert find({"docker_container_storage_setup": value}) == []
     assert find({"kube_netwrok_plugin": value}) != []
 
