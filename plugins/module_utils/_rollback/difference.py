@@ -11,15 +11,16 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
-from typing import Iterator
+from typing import Any, Iterator, Mapping, Sequence
 
 from .._cluster import settings
+from .._cluster.entries import fields
 from .store import Store
 
 _MAX_BYTES, _MAX_ENTRIES, _MAX_TEXT = 2**17, 20, 300
 # The content of a key, a certificate or a kubeconfig stays on the host.
 _KEY_MATERIAL = re.compile(r"-----BEGIN|-data:|kind: *(Secret|EncryptionConfiguration)")
-_SENSITIVE = re.compile(r"key|token|passw|secret|credential|auth\b|checksum", re.IGNORECASE)
+_SENSITIVE = re.compile(r"key|token|passw|secret|credential|auth\b|checksum|\.env\.", re.IGNORECASE)
 # kubeadm's list of arguments separates a name from its value. The manifests show the same flags.
 _SKIPPED = re.compile(r"extraArgs\.", re.IGNORECASE)
 
@@ -27,13 +28,32 @@ _SKIPPED = re.compile(r"extraArgs\.", re.IGNORECASE)
 def files(store: Store) -> list[dict[str, object]]:
     """Return each changed file with its removed and added entries. A value that may be secret is None."""
     return [
-        {"path": path, "entries": [*_entries(store.original(path), Path(path))][:_MAX_ENTRIES]}
+        {
+            "path": path,
+            "entries": [*_entries(_pairs(store.original(path)), _pairs(Path(path)))][:_MAX_ENTRIES],
+        }
         for path in store.changed()
     ]
 
 
-def _entries(before: Path | None, after: Path) -> Iterator[dict[str, str | None]]:
-    old, new = _pairs(before), _pairs(after)
+def objects(changes: Mapping[str, Sequence[Any]]) -> list[dict[str, object]]:
+    """Return the same for API objects, from the saved and the present content of each."""
+    return [
+        {"path": name, "entries": [*_entries(*map(_fields, pair))][:_MAX_ENTRIES]}
+        for name, pair in changes.items()
+    ]
+
+
+def _fields(content: Any) -> set[tuple[str, str]] | None:
+    """Return None for an object that must not be shown. An annotation may hold a copy of the whole object."""
+    if content and (content["kind"] == "Secret" or _KEY_MATERIAL.search(str(content.get("data")))):
+        return None
+    return {each for each in fields(content) if ".annotations." not in each[0]}
+
+
+def _entries(
+    old: set[tuple[str, str]] | None, new: set[tuple[str, str]] | None
+) -> Iterator[dict[str, str | None]]:
     if old is None or new is None:
         return
     for sign, entries in (("-", old - new), ("+", new - old)):

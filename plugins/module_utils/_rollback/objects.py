@@ -60,6 +60,18 @@ def uncordon(host: Host, store: Store, nodes: Iterable[str]) -> None:
             do(host.kubectl("uncordon", name), AskError)
 
 
+def changes(host: Host, store: Store) -> dict[str, tuple[Any, Any]]:
+    """Return the saved and the present content of each changed object; none if the API does not respond."""
+    saved = store.read(_SAVED)
+    if saved is None or api_error(host):
+        return {}
+    now = _get(host, saved["objects"])
+    pairs = {
+        name: (_compared(each), _compared(now[name])) for name, each in saved["objects"].items()
+    }
+    return {name: pair for name, pair in pairs.items() if pair[0] != pair[1]}
+
+
 def restore(host: Host, store: Store, drained: Iterable[str]) -> dict[str, list[str]]:
     """Return the restored objects, and the new ones that were kept. A second call finishes an interrupted one."""
     wait_until_ok(lambda: api_error(host), _API_SECONDS, AskError)

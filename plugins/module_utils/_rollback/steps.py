@@ -52,6 +52,10 @@ def _stable(host: Host, store: Store, _request: Request) -> dict[str, Any]:
     return {}
 
 
+def _difference(host: Host, store: Store, _request: Request) -> dict[str, Any]:
+    return {"files": [*difference.files(store), *difference.objects(objects.changes(host, store))]}
+
+
 def _checkpoints(_host: Host, store: Store, request: Request) -> dict[str, Any]:
     components.reset_checkpoints(store, request["paths"])
     return {}
@@ -67,7 +71,7 @@ STEPS: dict[str, Callable[[Host, Store, Request], Mapping[str, Any]]] = {
     "watch": _watch,
     "inspect": _inspect,
     "stable": _stable,
-    "difference": lambda _host, store, _request: {"files": difference.files(store)},
+    "difference": _difference,
     "checkpoints": _checkpoints,
     "uncordon": _uncordon,
     "restore_files": lambda host, store, _request: components.restore(host, store),

@@ -85,7 +85,7 @@ def settings(lines: Sequence[str]) -> list[str]:
 
 
 def difference(host: str, files: Sequence[Mapping[str, Any]], hides_values: bool) -> str:
-    lines = [f"\nDIFFERENCE on {host}: {counted(len(files), 'file')} changed."]
+    lines = [f"\nDIFFERENCE on {host}: {len(files)} of the saved files and objects changed."]
     with_entries = [each for each in files if each["entries"]][:_MAX_FILES]
     for file in with_entries:
         lines.append(f"   {file['path']}")

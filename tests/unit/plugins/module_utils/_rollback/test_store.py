@@ -101,3 +101,15 @@ def test_difference_shows_changed_values_but_no_secret_or_key(etc):
     assert [tuple(each.values()) for each in files["a.conf"]] == [
         ("-", "limit", "1"), ("+", "certificateKey", None), ("+", "limit", "2"), ("+", "proxy", None),
     ]  # fmt: skip
+
+
+def test_difference_of_objects_shows_a_config_map_but_not_a_secret():
+    def pair(kind):
+        return [{"kind": kind, "data": {"config": f"mode: {each}"}} for each in ("old", "new")]
+
+    shown, hidden = difference.objects({"map": pair("ConfigMap"), "secret": pair("Secret")})
+    assert [(each["sign"], each["value"]) for each in shown["entries"]] == [
+        ("-", "old"),
+        ("+", "new"),
+    ]
+    assert hidden == {"path": "secret", "entries": []}
