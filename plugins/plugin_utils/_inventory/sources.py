@@ -103,6 +103,13 @@ def read_nodes_file(
             " text file",
         )
         return []
+    if raw.startswith(b"$ANSIBLE_VAULT;"):
+        mistakes.add(
+            option,
+            f"{name} is encrypted with Ansible Vault; decrypt it, or list the hosts under nodes in the"
+            " inventory file and encrypt that file",
+        )
+        return []
     utf16 = raw.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     # Replace undecodable bytes. Names and addresses are ASCII, so a legacy encoding affects only comments and ignored
     # columns.

@@ -51,6 +51,8 @@ _OPTIONS = {
 # name the hypervisors instead of the cluster nodes.
 _PLACEMENTS, _GUESTS = ("host", "node", "server"), ("vm", "vmname", "instancename", "machinename")
 _NOT_NODES = _OTHER_ADDRESSES | {"bastion", "jump", "cidr", "network", "lb", "balancer"}
+# Matches the usual names of network interfaces, which `virsh domifaddr` prints under the heading Name.
+_INTERFACE = re.compile(r"(vnet|macvtap|tap|eth|en[ops])\d[\w.]*|lo")
 _EMPTY = ("", "-", "<none>")
 
 
@@ -93,6 +95,11 @@ def names_nodes(key: str) -> bool | None:
     return (
         False if words & _NOT_NODES else is_heading(key) or bool(words & {*_NAME_HEADINGS}) or None
     )
+
+
+def has_node_word(key: str) -> bool:
+    """Return whether the name has a word such as "nodes" or "vm", and not only one for an address."""
+    return any(word.removesuffix("s") in _NAME_HEADINGS for word in _words(key))
 
 
 def names_other_machines(key: str) -> bool:
@@ -169,6 +176,9 @@ def read_rows(
             mistakes.add(header.place, f"both {first} and {second} could be meant; {example}")
             return
         mistakes.warn(header.place, f"{first} is used, but {second} could be meant; {example}")
+    elif not only:
+        for doubt in _doubts(header, rows, columns):
+            mistakes.warn(header.place, doubt)
     for key, column in unused.items():
         ignored = f"the column {show(header.cells[column])} is ignored"
         if option := _OPTIONS.get(
@@ -248,6 +258,47 @@ def _rivals(header: Row, rows: Sequence[Row], columns: Mapping[str, int]) -> tup
     return None
 
 
+def _doubts(header: Row, rows: Sequence[Row], columns: Mapping[str, int]) -> Iterator[str]:
+    """Yield a warning for each chosen column that has a competitor, or that does not seem to describe hosts."""
+    headings = header.cells
+    others = [column for column in range(len(headings)) if column not in columns.values()]
+    addresses = [headings[column] for field, column in columns.items() if field != "name"]
+    if (name := columns.get("name")) is not None:
+        used = show(headings[name])
+        rival = next((each for each in others if _could_name(header, rows, each, name)), None)
+        if all(_INTERFACE.fullmatch(row.cell(name)) for row in rows):
+            yield f"{used} is used for the hostnames, but seems to list network interfaces; {choosing(*addresses)}"
+        elif rival is not None:
+            example = choosing(headings[name], *addresses)
+            yield f"{used} is used for the hostnames, but {show(headings[rival])} could be meant; {example}"
+    for column in others:
+        found = [mentions_address(row.cell(column)) for row in rows]
+        if (
+            (any(found) if is_heading(headings[column]) else all(found))
+            and not _OTHER_ADDRESSES.intersection(_words(headings[column]))
+            and not any(is_address(row.cell(column)) for row in rows)
+        ):
+            yield (
+                f"{show(addresses[0])} is used, but {show(headings[column])} also contains addresses, and is read only"
+                f" if each cell is one address; {choosing(*(headings[each] for each in columns.values()))}"
+            )
+
+
+def _could_name(header: Row, rows: Sequence[Row], column: int, chosen: int) -> bool:
+    """Return whether `column` could give each host another name than the column `chosen` does."""
+    names = [row.cell(column).lower() for row in rows]
+    if len({*names}) < len(rows) or any(name.isdigit() or name_mistake(name) for name in names):
+        return False
+    if all(
+        name.partition(".")[0] == row.cell(chosen).lower().partition(".")[0]
+        for name, row in zip(names, rows, strict=True)
+    ):
+        return False
+    # Whatever its heading is, an export's first column may name the virtual machine on that "host" or "node".
+    is_first = column == 0 and _key(header.cells[chosen]).removesuffix("name") in _PLACEMENTS
+    return is_first or _key(header.cells[column]) in _NAME_HEADINGS
+
+
 def _is_hypervisor(
     header: Row, rows: Sequence[Row], columns: Mapping[str, int], chosen: int, rival: int
 ) -> bool:
@@ -284,6 +335,16 @@ def _address_columns(header: Row, rows: Sequence[Row], mistakes: Mistakes) -> di
             )
             return {}
         columns[field] = column
+    # A cloud provider lists the IPv6 network that it routes to a host, not the host's address in it.
+    routed = [row.cell(columns["ip6"]) for row in rows] if columns.keys() >= {"ip", "ip6"} else []
+    if any(routed) and all("/" in _without_prefix(cell, True) for cell in routed if cell):
+        heading = show(header.cells[columns.pop("ip6")])
+        names = [each for each in header.cells if _key(each) in _NAME_HEADINGS]
+        mistakes.warn(
+            header.place,
+            f"the column {heading} is ignored, because it lists networks instead of addresses;"
+            f" {choosing(*names[:1], *(header.cells[each] for each in columns.values()))}",
+        )
     if "ip" in columns or "ip6" in columns:
         return columns
     if "ansible_host" in columns:

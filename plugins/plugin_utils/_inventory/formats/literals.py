@@ -21,6 +21,7 @@ from ..mistakes import Mistakes
 from .columns import (
     Row,
     choosing,
+    has_node_word,
     is_heading,
     names_nodes,
     names_other_machines,
@@ -42,6 +43,9 @@ _BRACKETS = re.compile(
 _ELEMENT = re.compile(r""""([^"]*)"|'([^']*)'|([^\s,]+)""")
 # The syntax to strip from a shell array: quotes, line continuations, and the indexes that `declare -p` prints.
 _SHELL_SYNTAX = re.compile(r"""["']|\\\n|\[\d+\]=""")
+# Matches the start of one output of `terraform output`, and the value of one that is an empty list.
+_OUTPUT = re.compile(r"^([\w-]+) += +", re.MULTILINE)
+_EMPTY_LIST = re.compile(r"(to(list|set)\()?\[\s*\]\)?")
 
 
 def is_json(text: str) -> bool:
@@ -53,7 +57,9 @@ def read_literal(
 ) -> list[Item] | None:
     """Return the entries of a JSON list, Terraform output or shell array, or None if the text is none of these."""
     if not is_json(text):
-        return None if only else _read_array(text, source, mistakes)
+        if only:
+            return _read_outputs(text, source, mistakes, only)
+        return _read_array(text, source, mistakes)
     try:
         value = json.loads(text, object_pairs_hook=_unique)
         return list(
@@ -95,7 +101,8 @@ def _read_array(text: str, source: str, mistakes: Mistakes) -> list[Item] | None
         if mentions_address(line):
             mistakes.add(
                 f"{source}, line {number}",
-                "there are addresses outside the first list; keep one list that contains all nodes",
+                "there are addresses outside the first list; keep one list that contains all nodes"
+                + (f"; {choosing()}" if len(_OUTPUT.findall(text)) > 1 else ""),
             )
             return []
     body = "".join(array.groups(""))
@@ -104,6 +111,31 @@ def _read_array(text: str, source: str, mistakes: Mistakes) -> list[Item] | None
     else:
         words = ["".join(groups) for groups in _ELEMENT.findall(body)]
     return [Item(f"{source}, item {number}", word) for number, word in enumerate(words, 1)]
+
+
+def _read_outputs(
+    text: str, source: str, mistakes: Mistakes, only: Sequence[str]
+) -> list[Item] | None:
+    """Return the entries of the outputs `only` of `terraform output`, or None if the text is something else."""
+    before, *parts = _OUTPUT.split(text)
+    names, values = parts[::2], parts[1::2]
+    if mentions_address(before) or not any(
+        _BRACKETS.match(each) or each[:1] == '"' for each in values
+    ):
+        return None
+    items = []
+    for position in selected(Row(source, names), only, mistakes):
+        place, value = f"{source}, {names[position]}", values[position].strip()
+        if string := re.fullmatch(r'"([^"]+)"', value):
+            items += numbered(place, split_words(string[1]))
+        elif _BRACKETS.match(value) and (found := _read_array(value, place, mistakes)) is not None:
+            items += found
+        elif not _EMPTY_LIST.fullmatch(value):
+            mistakes.add(
+                place,
+                "this is not an address or a list of addresses; for other values use terraform output -json",
+            )
+    return items
 
 
 def _read_chosen(value: Any, place: str, mistakes: Mistakes, only: Sequence[str]) -> Iterator[Item]:
@@ -122,20 +154,32 @@ def _read_chosen(value: Any, place: str, mistakes: Mistakes, only: Sequence[str]
 def _is_doubtful(key: str, value: dict[str, Any]) -> bool:
     """Return whether `key`, the only Terraform output with addresses, might not list the cluster's nodes.
 
-    Its name may suggest something else, or the output that is meant to list the nodes may still be empty.
+    Its name may suggest something else, or the output that is meant to list the nodes may be empty or hold names.
     """
-    if (named := names_nodes(key)) is not None:
-        return not named and len(value) > 1
-    return any((each["value"] if _is_output(each) else each) == [] for each in value.values())
+    if (named := names_nodes(key)) is False:
+        return len(value) > 1
+    others = {name: each["value"] if _is_output(each) else each for name, each in value.items()}
+    own = others.pop(key)
+    lists = {name: each for name, each in others.items() if isinstance(each, list)}
+    # Any other list competes with a single address or with networks.
+    if not _is_host_list(own):
+        return bool(lists)
+    return any(
+        (not named or names_nodes(name))
+        if each == []
+        else has_node_word(name) and not has_node_word(key)
+        for name, each in lists.items()
+    )
+
+
+def _is_host_list(value: object) -> bool:
+    return "/" not in str(value) and (not isinstance(value, str) or len(split_words(value)) > 1)
 
 
 def _is_infrastructure(key: str, member: Any) -> bool:
     """Return whether a Terraform output describes a bastion, subnet or gateway instead of cluster nodes."""
     found = member["value"] if _is_output(member) else member
-    is_host_list = "/" not in str(found) and (
-        not isinstance(found, str) or len(split_words(found)) > 1
-    )
-    return names_nodes(key) is False and (names_other_machines(key) or not is_host_list)
+    return names_nodes(key) is False and (names_other_machines(key) or not _is_host_list(found))
 
 
 def _read_json(value: Any, place: str, mistakes: Mistakes) -> Iterator[Item]:

@@ -113,3 +113,60 @@ def test_exports_with_duplicate_columns_or_repeated_headers_are_read(tmp_path, t
 def test_host_list_that_expands_to_millions_of_addresses_is_rejected(tmp_path):
     with pytest.raises(IpListError, match="13,106,800 addresses"):
         read(tmp_path, "\n".join(f"10.{each}.0.0/16" for each in range(200)))
+
+
+def warnings_of(directory, text, selector=""):
+    (directory / "list").write_text(text)
+    read_nodes_file(f"list{selector}", directory, mistakes := Mistakes())
+    mistakes.raise_if_any()
+    return mistakes.warnings
+
+
+@pytest.mark.parametrize(
+    ("text", "named"),
+    [
+        ("Virtual Machine,Host,IP\none,esx1,192.0.2.11\ntwo,esx2,192.0.2.12", "'Virtual Machine'"),
+        ("Gast,Host,IP\none,esx1,192.0.2.11\ntwo,esx2,192.0.2.12", "'Gast'"),
+        ('[{"name": "one", "node_name": "pve1", "ip": "192.0.2.11"}]', "'node_name' is used"),
+        ('Name,Host IP,Guest IP\none,198.51.100.1,"192.0.2.11, fe80::1"', "'Guest IP'"),
+        ('{"node_ips": {"value": []}, "jumphost_ip": {"value": "198.51.100.7"}}', "'node_ips'"),
+        ('{"nodes": ["one.example.com"], "address_space": ["198.51.100.0/28"]}', "'nodes'"),
+        ('{"nodes": ["one.example.com"], "monitor_ips": ["198.51.100.7"]}', "'nodes'"),
+        ("NAME  IPV4        IPV6\ncp-1  192.0.2.10  2001:db8:1::/64", "lists networks"),
+        ("Name   Protocol  Address\nvnet0  ipv4      192.0.2.10/24", "network interfaces"),
+    ],
+)
+def test_competing_column_or_output_causes_a_warning_until_the_user_chooses(tmp_path, text, named):
+    (warning,) = warnings_of(tmp_path, text)
+    assert named in warning
+    assert not warnings_of(tmp_path, text, re.search(r"FILE(#\S+)", warning)[1])
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "name,fqdn,ip\none,one.example.com,192.0.2.11",
+        "Host,IP,Rack\none,192.0.2.11,r1\ntwo,192.0.2.12,r2",
+        "name,ip,note\none,192.0.2.11,was 192.0.2.9\ntwo,192.0.2.12,",
+        '{"node_ips": ["192.0.2.11"], "node_names": ["one"], "tags": []}',
+    ],
+)
+def test_columns_and_outputs_that_do_not_compete_cause_no_warning(tmp_path, text):
+    assert not warnings_of(tmp_path, text)
+
+
+def test_outputs_of_terraform_without_json_can_be_chosen(tmp_path):
+    text = (
+        'bastion = "198.51.100.7"\nby_name = {\n  "a" = "192.0.2.9"\n}\nnone = []\n'
+        'master_ips = [\n  "192.0.2.10",\n]\nworker_ips = tolist([\n  "192.0.2.20",\n])\n'
+    )
+    assert read(tmp_path, text, "#master_ips,none,worker_ips") == ["192.0.2.10", "192.0.2.20"]
+    assert read(tmp_path, text, "#bastion") == ["198.51.100.7"]
+    for selector, message in (("", "FILE#"), ("#by_name", "-json"), ("#x", "masterips, workerips")):
+        with pytest.raises(IpListError, match=message):
+            read(tmp_path, text, selector)
+
+
+def test_encrypted_host_list_is_rejected_with_an_alternative(tmp_path):
+    with pytest.raises(IpListError, match="encrypted with Ansible Vault; decrypt it, or"):
+        read(tmp_path, "$ANSIBLE_VAULT;1.1;AES256\n6162")
