@@ -192,6 +192,8 @@ options:
       - Variables under V(all) are set on the group C(all), so C(group_vars) override them. The others are host
         variables and override C(group_vars). Later keys override earlier ones, and C(vars) in an entry of O(nodes)
         has the highest precedence.
+      - V(all) includes the hosts of other inventory sources, so it causes a warning if there are any. To select only
+        this cluster's hosts, use the key V(0.0.0.0/0), or V(::/0) for IPv6.
       - Values may contain templates and vaulted values.
     type: dict
     default: {}
@@ -301,12 +303,15 @@ from functools import lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from ansible import constants as C
+from ansible import context
 from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.inventory.data import InventoryData
 from ansible.plugins.inventory import BaseInventoryPlugin, Constructable
 from ansible.utils.vars import load_extra_vars
 from ansible.vars.plugins import get_vars_from_path
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waivers as _waivers
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import other_sources
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.cluster import build_cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.given import BASTION
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import IpListError
@@ -379,7 +384,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
             )
             self.set_options(direct=written, var_options=self._vars)
             self._fill(cluster)
-            for warning in cluster.warnings:
+            for warning in filter(None, (*cluster.warnings, self._reach_of_all(cluster, path))):
                 self.display.warning(warning)
         except (IpListError, AnsibleError) as e:
             message = f"Cannot build the inventory from {Path(path).name}: {e}"
@@ -387,6 +392,25 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
                 self.display.error(message, wrap_text=False)
             # The message is complete. With a chained cause, ansible-core 2.21 would print that text twice.
             raise AnsibleParserError(message) from None
+
+    def _reach_of_all(self, cluster: Cluster, path: str) -> str:
+        """Return a warning if the variables for `all` also apply to hosts of other sources, or else ""."""
+        if not cluster.given:
+            return ""
+        own = {BASTION, *C.LOCALHOST, *(host.name for host in cluster.hosts)}
+        sources = context.CLIARGS.get("inventory") or ()
+        return other_sources.warning(
+            Path(path).name,
+            list(cluster.given),
+            [name for name in self.inventory.hosts if name not in own],
+            other_sources.read_later(
+                path,
+                [sources] if isinstance(sources, str) else sources,
+                C.INVENTORY_IGNORE_EXTS,
+                C.INVENTORY_IGNORE_PATTERNS,
+            ),
+            all("ip" in host.variables for host in cluster.hosts),
+        )
 
     def _even_waived(self, folder: Path) -> bool:
         """Whether a waiver that is valid today accepts an even number of etcd members."""

@@ -490,3 +490,33 @@ def test_k8n_allow_even_etcd_is_set_only_if_the_etcd_or_control_plane_count_is_e
 ) -> None:
     path = source(tmp_path, f"nodes: 10.1.1.1-4\n{counts}\nallow_even_etcd: true\n")
     assert ("k8n_allow_even_etcd" in parse(path).groups["all"].get_vars()) == said
+
+
+@pytest.mark.parametrize(
+    ("key", "earlier", "later", "warned"),
+    [
+        ("all", "web1", "", "also affects web1. For the cluster's hosts only"),
+        ("all", "", "web.yml", "/web.yml. For the cluster's hosts only"),
+        ("all", "localhost", "z.cfg", ""),
+        ("0.0.0.0/0", "web1", "web.yml", ""),
+    ],
+)
+def test_variables_for_all_cause_a_warning_if_they_reach_other_sources(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, key: str, earlier: str, later: str, warned: str
+) -> None:
+    warnings: list[str] = []
+    monkeypatch.setattr(plugin().display, "warning", warnings.append)
+    monkeypatch.setattr(ip_list.context, "CLIARGS", {"inventory": (str(tmp_path),)})
+    (tmp_path / later).touch()
+    inventory = InventoryData()
+    if earlier:
+        inventory.add_host(earlier)
+    parse(source(tmp_path, f"nodes: a,10.1.1.1\nvars: {{{key}: {{ansible_user: me}}}}"), inventory)
+    assert [warned in each for each in warnings] == [True] * bool(warned)
+    owner = inventory.groups["all"] if key == "all" else inventory.hosts["a"]
+    assert owner.vars["ansible_user"] == "me"
+
+
+def test_variables_for_the_whole_ipv6_network_reach_every_cluster_host(tmp_path: Path) -> None:
+    inventory = parse(source(tmp_path, "nodes: a,2001:db8::1\nvars: {'::/0': {ansible_user: me}}"))
+    assert inventory.hosts["a"].vars["ansible_user"] == "me"
