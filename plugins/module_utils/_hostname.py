@@ -235,7 +235,7 @@ def _not_in_hosts(expected: str, lookup: Lookup) -> Problem:
         "hostname_not_in_hosts",
         f"The name {expected!r} is not in /etc/hosts; {answer}. Without this entry, every sudo call "
         "queries DNS, and stalls if the name servers are unreachable.",
-        f"{PREPARE}, or add a line with this host's address and {expected!r} to its /etc/hosts.",
+        f"{PREPARE}, or add a line with the host's address and name to its /etc/hosts.",
         [prepare()],
     )
 
@@ -250,6 +250,6 @@ def _fqdn_differs(expected: str, canonical: str) -> Problem:
         "hostname_fqdn_differs",
         f"This host resolves {expected!r} to the FQDN {canonical!r}, whose first label does not match the "
         "hostname. Kubespray writes the FQDN of each control plane host into the API server's certificate.",
-        f"{PREPARE}, or make {expected!r} or its FQDN the first name in the host's /etc/hosts entry.",
+        f"{PREPARE}, or make the hostname or its FQDN the first name in the host's /etc/hosts entry.",
         [prepare()],
     )

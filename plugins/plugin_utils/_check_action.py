@@ -29,6 +29,7 @@ from ._ansible import without_facts
 from ._checks.host import measured
 from ._checks.outcome import outcome, pasteable
 from ._controller_action import say
+from ._progress import journal
 from ._ssh import latency as _latency
 from ._ssh.become import Secret, knows_wrapped_prompt, sudo_settings
 from ._ssh.connection import ShellError, measure, through_channel, timeouts_of
@@ -114,9 +115,15 @@ class CheckAction(ActionBase):
             text = "The host returned a result in an unexpected format."
             return {"failed": True, "msg": text}
         result.update(outcome(self.host_name(variables), values, problems, options["fail"]))
-        if options["fail"] and (fixes := pasteable(self.host_name(variables), problems)):
+        if options["fail"] and (
+            fixes := pasteable(self.host_name(variables), problems, self._is_new)
+        ):
             say(fixes)
         return result
+
+    def _is_new(self, fix: str) -> bool:
+        """Return whether this host is the first of the task to print `fix`."""
+        return journal.is_first(f"{self._task._uuid} {fix}")
 
     def run_module(
         self, name: str, arguments: dict[str, Any], variables: dict[str, Any]

@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, fix_of
@@ -27,16 +27,20 @@ def summary(problems: Iterable[Problem]) -> str:
     return joined(f"{problem['message']} Fix: {problem['fix']}" for problem in problems)
 
 
-def pasteable(host: str, problems: Iterable[Problem]) -> str:
+def pasteable(
+    host: str, problems: Iterable[Problem], is_new: Callable[[str], bool] = lambda _text: True
+) -> str:
     """Return the fixes that have commands, as text to print directly so that the commands can be pasted.
 
     In a task result they would be unusable: Ansible line-wraps warnings, and escapes the message of a failed task.
+    `is_new` is false for a fix that was already printed for another host.
     """
-    return "\n".join(
-        f"{host}: fix for {problem['id']}: {printable_fix(for_host(fix_of(problem), host))}"
+    fixes = (
+        f"Fix for {problem['id']}: {printable_fix(for_host(fix_of(problem), host))}"
         for problem in problems
         if "commands" in problem
     )
+    return "\n".join(filter(is_new, fixes))
 
 
 def outcome(
@@ -57,8 +61,12 @@ def outcome(
         return result
     warnings = [
         # Prefix the host name: Ansible does not add it, and prints identical warnings only once.
-        f"{host}: {problem['message']} Fix: {fix_of(problem).text}"
-        + (" The commands are printed above." if "commands" in problem else "")
+        f"{host}: {problem['message']} "
+        + (
+            f"See the fix for {problem['id']} above."
+            if "commands" in problem
+            else f"Fix: {problem['fix']}"
+        )
         for problem in problems
         if problem["severity"] != "block"
     ]

@@ -12,6 +12,7 @@ The data is for display only, so a file that cannot be read or written never fai
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 from contextlib import suppress
@@ -74,6 +75,16 @@ def log(text: str) -> None:
     """Append `text` to the run's log file. Use it for messages that are not printed through Ansible's Display."""
     with suppress(OSError), open(Operation.read(own()).log, "a", encoding="utf-8") as file:
         file.write(f"{masked(text)}\n")
+
+
+def is_first(key: str) -> bool:
+    """Return False if any worker process of this run has already asked about `key`."""
+    digest = hashlib.sha256(key.encode(errors="replace")).hexdigest()
+    try:
+        own().with_suffix(f".{digest}").touch(exist_ok=False)
+    except OSError as exc:
+        return not isinstance(exc, FileExistsError)
+    return True
 
 
 def note_cause(text: str) -> None:

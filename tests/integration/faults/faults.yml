@@ -351,7 +351,7 @@ faults:
           The name 'slow-sudo' is not in /etc/hosts; no name server answered in ... s. Without this entry, every
           sudo call queries DNS, and stalls if the name servers are unreachable.
         fix: >-
-          Run the playbook k8n.cluster.prepare, or add a line with this host's address and 'slow-sudo' to its
+          Run the playbook k8n.cluster.prepare, or add a line with the host's address and name to its
           /etc/hosts.
 
           Run on the control node:
@@ -400,7 +400,7 @@ faults:
           This host resolves 'other-full-name' to the FQDN 'first.example.org', whose first label does not
           match the hostname. Kubespray writes the FQDN of each control plane host into the API server's certificate.
         fix: >-
-          Run the playbook k8n.cluster.prepare, or make 'other-full-name' or its FQDN the first name in the host's
+          Run the playbook k8n.cluster.prepare, or make the hostname or its FQDN the first name in the host's
           /etc/hosts entry.
 
           Run on the control node:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import base64
 import json
+import uuid
 from types import SimpleNamespace
 from typing import Any
 
@@ -76,9 +77,8 @@ NAMES_WRONG = {
 }
 SLOW_TEXT = (
     "Each sudo call takes 3.0 s on the host itself (expected at most 2 s). The host resolves its own name, so the "
-    "delay has another cause, such as PAM modules, LDAP account lookups or high load. Fix: "
-    "Find out why sudo is slow. The "
-    "commands are printed above."
+    "delay has another cause, such as PAM modules, LDAP account lookups or high load. "
+    "See the fix for sudo_slow above."
 )
 
 
@@ -131,6 +131,7 @@ def make(monkeypatch):
             args=args or {},
             action="k8n.cluster.check",
             async_val=0,
+            _uuid=uuid.uuid4(),
             check_mode=True,
             delegate_to=delegate_to,
             become_method="sudo",
@@ -858,3 +859,17 @@ def test_malformed_sudo_and_hostname_data_from_a_host_is_rejected(make, measured
             "failed": True,
             "msg": "The host returned a result in an unexpected format.",
         }
+
+
+def test_hostname_check_prints_each_fix_once_for_all_hosts_of_a_task(make, monkeypatch):
+    printed = []
+    monkeypatch.setattr(_check_action, "say", printed.append)
+    module = {"measured": {**NAMES_WRONG, "hosts": False}}
+    action = make(hostname_check, module=module)
+    results = [action.run(None, {"inventory_hostname": f"n{number}"}) for number in range(4)]
+    (text,) = printed
+    assert text.count("Fix for ") == len(results[0]["problems"]) == 3
+    assert all("k8n.cluster.prepare" in each["fix"] for each in results)
+    assert not any("k8n.cluster.prepare" in str(each["warnings"]) for each in results)
+    make(hostname_check, module=module).run(None, {"inventory_hostname": "n1"})
+    assert printed == [text, text]

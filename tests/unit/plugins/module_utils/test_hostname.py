@@ -190,7 +190,7 @@ def test_hostname_missing_from_etc_hosts_causes_a_warning(lookup, by, answer):
             f"The name 'node1' is not in /etc/hosts; {answer}. Without this entry, every sudo call queries DNS, and "
             "stalls if the name servers are unreachable.",
             Fix(
-                "Run the playbook k8n.cluster.prepare, or add a line with this host's address and 'node1' to its "
+                "Run the playbook k8n.cluster.prepare, or add a line with the host's address and name to its "
                 "/etc/hosts.",
                 [on_control_node("ansible-playbook k8n.cluster.prepare")],
             ),
@@ -214,7 +214,7 @@ def test_fqdn_whose_first_label_differs_from_the_hostname_causes_a_warning(canon
             f"This host resolves 'node1' to the FQDN {shown!r}, whose first label does not match the "
             "hostname. Kubespray writes the FQDN of each control plane host into the API server's certificate.",
             Fix(
-                "Run the playbook k8n.cluster.prepare, or make 'node1' or its FQDN the first name in the host's "
+                "Run the playbook k8n.cluster.prepare, or make the hostname or its FQDN the first name in the host's "
                 "/etc/hosts entry.",
                 [on_control_node("ansible-playbook k8n.cluster.prepare")],
             ),
