@@ -28,6 +28,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.collection import SWITCH
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import journal
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import STEP
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
@@ -103,6 +104,7 @@ class ActionModule(ControllerAction):
         }
         count = len(mistakes) + len(decision.blocking_names)
         if count:
+            journal.note_cause(text.cause(decision))
             raise RefusedError(
                 bulleted(mistakes),
                 f"Kubespray was not started; {counted(count, 'error')} to fix, listed above.",

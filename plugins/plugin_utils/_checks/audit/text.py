@@ -69,6 +69,20 @@ def audit(
     return "\n".join(lines)
 
 
+def cause(decision: Decision) -> str:
+    """Return each blocking check with its hosts and its fix, for the last screen of a failed run."""
+    lines = []
+    for gate, *_same in _faults(decision.blocking):
+        if gate["state"] == FAILS:
+            lines += [
+                f"{name(gate)} fails {_where(gate, list(hosts(gate)))}. {gate['meaning']}",
+                f"fix: {gate['fix']}",
+            ]
+        else:
+            lines.append(f"{name(gate)} cannot be evaluated before the run.")
+    return "\n".join(lines)
+
+
 def accepted(waiver: Waiver) -> str:
     """Describe a waiver: its source, expiry date and reason."""
     until = f" until {waiver.until}" if waiver.until else ""

@@ -278,6 +278,15 @@ KINDS = {
         "This host has {found}, but the default containerd binary requires glibc 2.34 or later.",
         "Set {variable}: true.",
     ),
+    # Only a warning, because the audit decides with the waivers of access_ip_ping.
+    "ping": _Kind(
+        _SYSTEM,
+        lambda _value, facts: not facts.get("ping"),
+        "This host has no ping, which Kubespray runs but does not install on a new host. The deployment will stop at "
+        "the check access_ip_ping.",
+        "Install iputils-ping (Debian, Ubuntu) or iputils, or set {variable}: false.",
+        "warn",
+    ),
     "ntp_package": _Kind(
         _SYSTEM,
         _no_ntp,
@@ -299,7 +308,7 @@ def _entries(host: Host) -> Iterator[tuple[str, str, str | None]]:
     """Yield (kind, variable, value) for each prerequisite of this host."""
     for entry in host.settings.get("prerequisites") or ():
         value = host.variables.get(entry["variable"], entry["value"])
-        if entry["on"] in host.groups and value != "":
+        if entry["on"] in ("all", *host.groups) and value != "":
             yield entry["kind"], entry["variable"], value
 
 

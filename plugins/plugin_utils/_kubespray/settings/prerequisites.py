@@ -152,6 +152,9 @@ def _software(values: Values) -> Iterator[dict[str, Any]]:
     ) >= (2, 1):
         yield _entry("glibc", "containerd_static_binary", "false")
     yield _entry("dnf_python", "kubespray_version", MODULE_PYTHON)
+    # Kubespray installs ping only if main_access_ip is defined, which on a first run happens after the installation.
+    if values.flag("ping_access_ip"):
+        yield _entry("ping", "ping_access_ip", "ping", "all")
     if values.flag("kata_containers_enabled"):
         yield _entry("device", "kata_containers_enabled", "/dev/kvm", "kube_node")
     if values.flag("ntp_enabled"):

@@ -381,3 +381,9 @@ def test_id_of_a_preflight_check_without_a_kubespray_assertion_is_accepted_in_k8
     assert decide.unknown_ids([FAILING], [waiver("string_booleans")], "2.31.0") == [
         "k8n_waivers: Kubespray 2.31.0 has no check 'string_booleans'; its checks are: small."
     ]
+
+
+def test_cause_for_the_last_screen_names_the_blocking_check_with_its_hosts_and_fix() -> None:
+    assert text.cause(decide.decide([FAILING, PASSING], [])) == (
+        "small fails on n1, n2. It matters.\nfix: Fix it."
+    )

@@ -387,3 +387,14 @@ def test_systemd_drop_in_that_overrides_execstart_is_reported_and_the_fix_comman
     move = problem["commands"][0]["line"].partition("&&")[0].replace(" /usr", " usr")
     subprocess.run(move.split(), cwd=tmp_path, check=True)
     assert not problems()
+
+
+@pytest.mark.parametrize(
+    ("wanted", "has_ping", "warns"), [(True, False, 1), (True, True, 0), (False, False, 0)]
+)
+def test_missing_ping_is_reported_if_kubespray_will_run_it(monkeypatch, wanted, has_ping, warns):
+    monkeypatch.setattr("shutil.which", lambda name, path=None: has_ping and path and name)
+    found = {"ping": PARTS["prerequisites"].collect({})["ping"]}
+    result = judged("prerequisites", host_with(f"ping_access_ip: {wanted}"), found)
+    assert levels(result) == [(SYSTEM[0], "warn")] * warns
+    assert all("iputils-ping" in each["fix"] for each in result.problems)
