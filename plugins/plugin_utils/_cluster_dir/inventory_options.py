@@ -30,7 +30,8 @@ VARIABLES = {
     "port": "k8n_port",
     "jump_host": "k8n_jump_host",
 }
-_OPTIONS = ("control_plane", "etcd", "naming", "zones", "bastion", "vars")
+ALLOW_EVEN = "allow_even_etcd"
+_OPTIONS = ("control_plane", "etcd", ALLOW_EVEN, "naming", "zones", "bastion", "vars")
 _SEPARATOR = re.compile(r"[,\s]+")
 
 
@@ -147,4 +148,9 @@ def renamed(mistakes: Iterable[str]) -> list[str]:
         **{option: VARIABLES[option] for option in ("control_plane", "etcd", "naming", "zones")},
     }
     pattern = re.compile(rf"^({'|'.join(names)})\b")
-    return [pattern.sub(lambda found: names[found[1]], mistake) for mistake in mistakes]
+    return [
+        pattern.sub(lambda found: names[found[1]], mistake).replace(
+            f"{ALLOW_EVEN}: true", f"-e {ALLOW_EVEN}=true"
+        )
+        for mistake in mistakes
+    ]

@@ -63,21 +63,35 @@ def mistakes(inventories: Collection[str], limit: str | None) -> list[str]:
     return found
 
 
-def needs_controller(path: Path, wanted: str, installed: str | None) -> bool | None:
+def needs_controller(
+    path: Path, wanted: str, installed: str | None, is_usable: bool = True
+) -> bool | None:
     """Return whether k8n.cluster.controller must install Kubespray into `path`, or None if the user must decide.
 
     `wanted` is kubespray_version. `installed` is the version of the Kubespray collection that this Ansible finds.
+    `is_usable` is false if this Ansible cannot run that collection.
     """
     inside = (path / source.CURRENT).is_dir()
+    if installed and not is_usable and not inside:
+        # Without kubespray_version, controller installs the tested release. Ask before replacing another one.
+        return True if wanted or f"v{installed}" == collection.TESTED_VERSION else None
     if wanted in ("", "installed"):
         return False if inside or installed or wanted else None
     return inside or installed is None or wanted != f"v{installed}"
 
 
-def no_kubespray(path: Path) -> str:
-    """Return the error message for a missing Kubespray if there is no terminal to prompt on."""
+def lacking(installed: str | None) -> str:
+    """Return why a Kubespray must be installed. `installed` is the version of one that cannot run here."""
+    if installed is None:
+        return "Kubespray is not installed."
+    return f"The installed Kubespray {installed} needs another ansible-core, or missing libraries or collections."
+
+
+def no_kubespray(path: Path, installed: str | None = None) -> str:
+    """Return the error message for a missing or unusable Kubespray if there is no terminal to prompt on."""
+    version = "installed" if installed else collection.TESTED_VERSION
     return (
-        f"Kubespray is not installed. Set kubespray_version={collection.TESTED_VERSION} (or another tag, branch "
+        f"{lacking(installed)} Set kubespray_version={version} (or another tag, branch "
         f"or checkout path) to install it into {path} with its dependencies."
     )
 

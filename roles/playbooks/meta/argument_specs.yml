@@ -49,6 +49,10 @@ argument_specs:
       k8n_etcd:
         description: Number or list of etcd members, as in C(ip_list).
         type: raw
+      allow_even_etcd:
+        description: Accept an even number of etcd members. Written to the inventory, as in C(ip_list).
+        type: bool
+        default: false
       k8n_naming:
         description: Pattern for host names, as in C(ip_list).
         type: str

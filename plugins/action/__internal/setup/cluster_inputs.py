@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import re
 import shutil
 import sys
 from collections.abc import Callable
@@ -58,6 +59,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import coll
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.fixes import extended
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import is_vaulted
 
 display = Display()
 _T = TypeVar("_T")
@@ -83,6 +85,7 @@ class ActionModule(ControllerAction):
         "user": {"type": "str", "default": ""},
         "port": {"type": "raw"},
         "jump_host": {"type": "str", "default": ""},
+        "allow_even_etcd": {"type": "bool", "default": False},
     }
 
     def _asked(self, given: dict[str, Any]) -> dict[str, Any]:
@@ -130,10 +133,21 @@ class ActionModule(ControllerAction):
         options = tried(
             lambda: options_of.of_inventory(inventory, entries, wished, last, overwrite)
         )
+        # Use a separate loader, whose cache has none of the files that init may rewrite.
+        loader = DataLoader()
+        loader.set_vault_secrets(self._loader._vault.secrets)
         hosts, ignored = None, ""
         if entries is not None and options is not None:
             users = options_of.is_user_edited(inventory, last, overwrite)
-            hosts, ignored = tried(lambda: _hosts(inventory, entries, options, users)) or (None, "")
+            if arguments["allow_even_etcd"] and entries and not users:
+                options[inventory_options.ALLOW_EVEN] = True
+            elif arguments["allow_even_etcd"] and inventory_options.ALLOW_EVEN not in options:
+                self._display.warning(
+                    f"-e allow_even_etcd has no effect, because {nodes.FILE} is not rewritten; only "
+                    "allow_even_etcd: true in that file counts."
+                )
+            found = tried(lambda: _hosts(loader, inventory, entries, options, users))
+            hosts, ignored = found or (None, "")
         resample = any(plan.is_sample(name) for name in overwrite)
         kubespray = tried(
             lambda: source.choose(
@@ -153,7 +167,7 @@ class ActionModule(ControllerAction):
         if arguments["known_hosts"]:
             offered = tried(lambda: _offered(arguments["known_hosts"]))
         callbacks = tried(lambda: ara.callback_plugins(place, sys.executable)) if arguments["ara"] else ""  # fmt: skip
-        dropped = nodes.dropped(_known(place), hosts) if hosts is not None else ""
+        dropped = nodes.dropped(_known(loader, place), hosts) if hosts is not None else ""
         if dropped and arguments["goes_on"]:
             mistakes.append(
                 extended(
@@ -164,7 +178,7 @@ class ActionModule(ControllerAction):
             )
         notes = [ignored] if ignored else []
         if hosts and not inventory.is_file():
-            notes += _renamed(place, hosts)
+            notes += _renamed(loader, place, hosts)
         if arguments["goes_on"]:
             mistakes += notes
         mistakes += _missing_programs(kubespray)
@@ -204,18 +218,18 @@ class ActionModule(ControllerAction):
 
 
 def _hosts(
-    inventory: Path, entries: list[Any], options: dict[str, Any], users: bool
+    loader: DataLoader, inventory: Path, entries: list[Any], options: dict[str, Any], users: bool
 ) -> tuple[list[nodes.Target], str]:
     """Return the hosts of the resulting inventory, and a note about any given hosts that it omits.
 
     `users` is true if the inventory on disk belongs to the user and is kept.
     """
-    given = _given(entries, options, inventory) if entries else None
+    given = _given(loader, entries, options, inventory) if entries else None
     if given is not None and not users:
         return given, ""
     if not inventory.is_file():
         raise InitError(nodes.NOTHING_GIVEN)
-    there = _on_disk(inventory)
+    there = _on_disk(loader, inventory)
     return there, nodes.ignored(given or (), there)
 
 
@@ -224,23 +238,23 @@ def _connection_details(host: nodes.Target) -> dict[str, Any]:
     return {name: value for name, value in asdict(host).items() if name not in ("own", "groups")}
 
 
-def _known(path: Path) -> list[nodes.Target]:
+def _known(loader: DataLoader, path: Path) -> list[nodes.Target]:
     """Return the hosts of the existing inventory. Empty if it is unreadable, since the user is about to fix it."""
     inventory = path / nodes.FILE
     try:
-        return _on_disk(inventory) if inventory.is_file() else []
+        return _on_disk(loader, inventory) if inventory.is_file() else []
     except InitError:
         return []
 
 
-def _renamed(path: Path, hosts: list[nodes.Target]) -> list[str]:
+def _renamed(loader: DataLoader, path: Path, hosts: list[nodes.Target]) -> list[str]:
     """Return a warning for each other inventory in the directory that names the same hosts differently."""
     found = []
     for file in filter(Path.is_file, map(path.joinpath, nodes.OTHER_FILES)):
         # Skip an inventory that cannot be parsed: it has no names to preserve.
         with contextlib.suppress(AnsibleError, InitError):
-            there = InventoryManager(DataLoader(), [str(file)])._inventory
-            found.append(nodes.renamed(hosts, _targets(there, file), file.name))
+            there = InventoryManager(loader, [str(file)])._inventory
+            found.append(nodes.renamed(hosts, _targets(loader, there, file), file.name))
     return [each for each in found if each]
 
 
@@ -259,28 +273,43 @@ def _defaults() -> dict[str, Any]:
     return options
 
 
-def _given(entries: list[Any], options: dict[str, Any], path: Path) -> list[nodes.Target]:
+def _given(
+    loader: DataLoader, entries: list[Any], options: dict[str, Any], path: Path
+) -> list[nodes.Target]:
     """Return the hosts for `entries`, with the variables from the directory of the future inventory `path`."""
     plugin = inventory_loader.get(nodes.PLUGIN)
-    plugin.inventory, plugin.loader = InventoryData(), DataLoader()
+    plugin.inventory, plugin.loader = InventoryData(), loader
     waived = functools.partial(plugin._even_waived, path.parent)
-    plugin._populate(nodes.cluster(entries, _defaults(), options, waived))
-    return _targets(plugin.inventory, path)
+    try:
+        plugin._populate(nodes.cluster(entries, _defaults(), options, waived))
+    except AnsibleError as exc:
+        raise _unreadable(path.parent, exc) from exc
+    return _targets(loader, plugin.inventory, path)
 
 
-def _on_disk(path: Path) -> list[nodes.Target]:
+def _on_disk(loader: DataLoader, path: Path) -> list[nodes.Target]:
     """Return the hosts of an inventory file, as Ansible would parse it."""
     inventory = InventoryData()
     try:
-        inventory_loader.get(nodes.PLUGIN).parse(inventory, DataLoader(), str(path), cache=False)
+        inventory_loader.get(nodes.PLUGIN).parse(inventory, loader, str(path), cache=False)
     except AnsibleError as exc:
-        raise InitError(f"{path}: {exc}") from exc
-    return _targets(inventory, path)
+        raise _unreadable(path, exc) from exc
+    return _targets(loader, inventory, path)
 
 
-def _targets(inventory: InventoryData, path: Path) -> list[nodes.Target]:
+def _unreadable(path: Path, exc: AnsibleError) -> InitError:
+    """Return the error for an inventory or variables that Ansible cannot load."""
+    text = f"{path}: {exc}"
+    if re.search("vault (password|secret)", str(exc), re.IGNORECASE):
+        text = (
+            f"{text.rstrip('.')}. Give this run the vault password, with --ask-vault-pass, "
+            "--vault-password-file or --vault-id."
+        )
+    return InitError(text)
+
+
+def _targets(loader: DataLoader, inventory: InventoryData, path: Path) -> list[nodes.Target]:
     """Return the hosts of an inventory located at `path`, each with the variables that a run would see."""
-    loader = DataLoader()
     manager = InventoryManager(loader, parse=False)
     # The inventory file may not exist yet, so instead of parsing it, set the attributes that parsing would set.
     manager._inventory, manager._sources = inventory, [str(path)]
@@ -291,12 +320,12 @@ def _targets(inventory: InventoryData, path: Path) -> list[nodes.Target]:
             host.name: _values(variables.get_vars(host=host), loader)
             for host in inventory.hosts.values()
         }
+        # Remove the bastion from the hosts whose SSH host keys are recorded: ssh connects to it with the user's own
+        # configuration and known_hosts.
+        bastion = values.pop(BASTION, {})
+        return [nodes.target(name, each, nodes.jump(bastion)) for name, each in values.items()]
     except AnsibleError as exc:
-        raise InitError(f"{path.parent}: {exc}") from exc
-    # Remove the bastion from the hosts whose SSH host keys are recorded: ssh connects to it with the user's own
-    # configuration and known_hosts.
-    bastion = values.pop(BASTION, {})
-    return [nodes.target(name, each, nodes.jump(bastion)) for name, each in values.items()]
+        raise _unreadable(path.parent, exc) from exc
 
 
 def _values(variables: dict[str, Any], loader: DataLoader) -> dict[str, Any]:
@@ -305,7 +334,10 @@ def _values(variables: dict[str, Any], loader: DataLoader) -> dict[str, Any]:
     for each in nodes.VARIABLES:
         # Skip a variable that depends on facts, since none have been gathered yet.
         with contextlib.suppress(AnsibleError):
-            if each in variables:
+            if is_vaulted(variables.get(each)):
+                # Leave the decryption to the code that needs the value, so that a missing password is reported.
+                values[each] = variables[each]
+            elif each in variables:
                 values[each] = templar.template(variables[each])
     return values
 

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible import context
+from ansible.release import __version__ as core_version
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import terminal
@@ -31,7 +32,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent impo
     is_imported,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, needs
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import ending
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import masked
@@ -74,7 +75,8 @@ class ActionModule(ControllerAction):
             mistakes += exc.mistakes
         version = arguments["kubespray_version"].strip()
         root = collection.find()
-        needed = up.needs_controller(path, version, _version(root))
+        installed = _version(root)
+        needed = up.needs_controller(path, version, installed, _is_usable(root))
         if mistakes:
             raise RefusedError(
                 bulleted(mistakes),
@@ -82,7 +84,7 @@ class ActionModule(ControllerAction):
                 "Nothing was changed.",
             )
         if needed is None:
-            needed = self._install(path)
+            needed = self._install(path, installed)
         command = up.command(
             Parent(self._loader).argv(up.PLAYBOOK, without=("inventory",)),
             (),
@@ -105,11 +107,20 @@ class ActionModule(ControllerAction):
             raise InitError(nodes.NOTHING_GIVEN)
         return answer
 
-    def _install(self, path: Path) -> bool:
-        question = f"Kubespray is not installed. Install {collection.TESTED_VERSION} and its dependencies into {path}?"
+    def _install(self, path: Path, installed: str | None) -> bool:
+        question = f"{up.lacking(installed)} Install {collection.TESTED_VERSION} and its dependencies into {path}?"
         if not terminal.agreed(display, question, default=True):
-            raise RefusedError("", up.no_kubespray(path))
+            raise RefusedError("", up.no_kubespray(path, installed))
         return True
+
+
+def _is_usable(root: Path | None) -> bool:
+    """Return whether this Ansible can run the Kubespray in `root`, by the test that the deployment applies."""
+    try:
+        needs.usable(root, core_version)
+    except collection.KubesprayError:
+        return False
+    return True
 
 
 def _version(root: Path | None) -> str | None:

@@ -71,6 +71,10 @@ options:
     description:
       - Number or list of etcd members; see O(k8n.cluster.ip_list#inventory:etcd).
     type: raw
+  allow_even_etcd:
+    description: Whether the inventory accepts an even number of etcd members. Applies only if the inventory is written.
+    type: bool
+    default: false
   naming:
     description:
       - Pattern for host names; see O(k8n.cluster.ip_list#inventory:naming).

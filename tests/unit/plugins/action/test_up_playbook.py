@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 KUBESPRAY = {
@@ -306,3 +307,42 @@ def test_input_error_is_printed_by_the_failing_task_with_a_custom_stdout_callbac
     output = up(tmp_path, "-e", "k8n_nods=x", ANSIBLE_STDOUT_CALLBACK="minimal").stdout
     assert "did you mean k8n_nodes?" in output.partition("localhost | FAILED!")[0]
     assert "TO GO ON" not in output
+
+
+def encrypted(text: str) -> str:
+    return str(VaultLib().encrypt(text, VaultSecret(b"secret")).decode())
+
+
+def test_up_reads_vaulted_variables_and_stores_allow_even_etcd(tmp_path: Path) -> None:
+    directory = tmp_path / "cluster"
+    kubespray_inside(directory)
+    (directory / "site.yml").write_text(FAILING_SITE)
+    (tmp_path / "password").write_text("secret")
+    (tmp_path / "keys").write_text(f"[10.1.1.2]:2222,[10.1.1.3]:2222 ssh-ed25519 {KEY}\n")
+    variables = directory / "group_vars" / "all"
+    variables.mkdir(parents=True)
+    (variables / "vault.yml").write_text(encrypted("bin_dir: /from/vault"))
+    inline = encrypted("2222").replace("\n", "\n  ")
+    (variables / "port.yml").write_text(
+        f"ansible_port: '{{{{ vault_port | int }}}}'\nvault_port: &v !vault |\n  {inline}\nansible_user: *v"
+    )
+    given = "k8n_nodes=10.1.1.2-3 k8n_known_hosts=keys k8n_etcd=2 allow_even_etcd=true"
+    done = up(tmp_path, "-e", given, "--vault-id", "prod@password")
+    assert "node-10-1-1-3  [10.1.1.3]:2222  etcd" in done.stdout
+    assert "node-10-1-1-2 /from/vault " in done.stdout
+    assert yaml.safe_load((directory / "cluster.k8n.yml").read_text())["allow_even_etcd"] is True
+
+
+def test_init_reads_an_encrypted_inventory_or_asks_for_the_password(tmp_path: Path) -> None:
+    directory = tmp_path / "cluster"
+    kubespray_inside(directory)
+    (tmp_path / "password").write_text("secret")
+    (tmp_path / "keys").write_text(f"10.1.1.2 ssh-ed25519 {KEY}\n")
+    inventory = encrypted("plugin: k8n.cluster.ip_list\nnodes: 10.1.1.2\n")
+    (directory / "cluster.k8n.yml").write_text(inventory)
+    init = ("playbook", "k8n.cluster.init", "-e", "k8n_dir=cluster k8n_known_hosts=keys")
+    done = isolated_ansible.ansible(tmp_path, *init)
+    assert "Give this run the vault password" in done.stdout
+    done = isolated_ansible.ansible(tmp_path, *init, ANSIBLE_VAULT_PASSWORD_FILE="password")
+    assert done.returncode == 0, done.stdout
+    assert (directory / "cluster.k8n.yml").read_text() == inventory

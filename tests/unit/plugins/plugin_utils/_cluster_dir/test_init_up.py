@@ -99,3 +99,22 @@ def test_site_yml_runs_with_the_ansible_installed_in_the_cluster_directory(tmp_p
         *(f"{tmp_path}/site.yml", "-v"),
     )
     assert found.argv[6:8] == ("-b", "-e")
+
+
+@pytest.mark.parametrize(
+    ("inside", "wanted", "installed", "needed"),
+    [
+        (False, "v2.31.0", "2.31.0", True),
+        (False, "installed", "2.30.0", True),
+        (False, "", "2.31.0", True),
+        # The user decides whether the tested release replaces another one.
+        (False, "", "2.30.0", None),
+        (True, "", "2.31.0", False),
+    ],
+)
+def test_up_playbook_does_not_keep_a_kubespray_that_cannot_run(
+    tmp_path, inside, wanted, installed, needed
+):
+    if inside:
+        (tmp_path / source.CURRENT).mkdir(parents=True)
+    assert up.needs_controller(tmp_path, wanted, installed, is_usable=False) is needed
