@@ -48,7 +48,7 @@ class Stage(IntEnum):
     ETCD = auto()
     CONTROL_PLANE = auto()
     NODES = auto()
-    # The stage of problems that only report that a check could not run, such as check_crashed.
+    # Sorted last: findings that only report that a check could not run, such as check_crashed.
     LAST = auto()
 
 

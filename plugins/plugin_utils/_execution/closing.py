@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The snapshot that deploy, apply and restore take at their end."""
+"""The backup of etcd, the certificates and the cluster directory that deploy, apply and restore take at their end."""
 
 from __future__ import annotations
 

@@ -49,7 +49,7 @@ Bound = tuple[int, int]
 
 
 def read(values: Values) -> list[dict[str, Any]]:
-    """Return the prerequisites in the format of kubespray_settings."""
+    """Return what the chosen settings require of a host, in the format that the module kubespray_settings returns."""
     return [*_network_plugin(values), *_control_plane(values), *_software(values)]
 
 
