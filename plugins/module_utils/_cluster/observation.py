@@ -18,8 +18,8 @@ from typing import Any, Iterable, Mapping
 
 from .._commands import CommandTimeoutError, run
 from .._host.files import text
-from . import addon_objects, config_maps, entries, loaded, ownership
-from .ask import BARE, AskError, ask, ask_pages, read
+from . import addon_objects, calico, config_maps, entries, loaded, ownership
+from .ask import BARE, AskError, ask, ask_all, ask_pages, read
 from .kubernetes import Places
 
 # The states of a setting on a host. WRITTEN: it is in a file, but no known component reads that file. STALE: it is in a
@@ -31,6 +31,7 @@ ACTIVE, WRITTEN, STALE, DIFFERS, MISSING, UNSEEN, FOREIGN = STATES = (
 _READ_AT_EACH_USE = re.compile(r"/certs\.d/|/manifests/")
 _TIMEOUT_SECONDS = 20.0
 _MAX_OUTPUT = 2**25
+_MAX_TEXT = 2**16
 
 
 class Host:
@@ -58,6 +59,21 @@ class Host:
 
     def kubectl(self, *arguments: str) -> list[str]:
         return [*self.api.command, "--cache-dir=/dev/null", *arguments]
+
+    def cluster_state(self) -> dict[str, Any]:
+        """Return the module's results "addons" and "calico"."""
+        directory = self.options["bin_dir"]
+        found = ask_all(
+            {
+                "addons": self.addons,
+                "pools": lambda: calico.pools(directory),
+                "version": lambda: calico.version(directory),
+            }
+        )
+        return {
+            "addons": found["addons"],
+            "calico": {key: found[key] for key in ("pools", "version")},
+        }
 
     def addons(self) -> list[dict[str, str]] | None:
         """Return the settings of the add-ons in kube-system, or None if they cannot be read."""
@@ -195,6 +211,16 @@ class Observer:
         links = [*glob.glob("/sys/class/net/cali*"), *glob.glob("/sys/class/net/lxc*")]
         found = {(text(os.path.join(link, "mtu")) or wanted).strip() for link in links}
         return (), ACTIVE if found <= {wanted} else STALE
+
+
+def texts(paths: Iterable[str]) -> dict[str, str | None]:
+    """Return the text of each file, or None if it does not exist. Unreadable and large files are omitted."""
+    found = {path: text(path, _MAX_TEXT) for path in paths}
+    return {
+        path: content
+        for path, content in found.items()
+        if (not os.path.lexists(path) if content is None else len(content.encode()) < _MAX_TEXT)
+    }
 
 
 def sets_key(line: str, key: str) -> bool:

@@ -27,7 +27,7 @@ _MAX_TEXT = 300
 # A name and its value in YAML, TOML, sysctl, shell or flag syntax. A colon separates them only if whitespace or the end
 # of the line follows.
 _PAIR = re.compile(r"([^\s=:]+|\"[^\"]+\")\s*(?:=|:(?=\s|$))\s*(.*)")
-_HIDDEN = "(not shown)"
+HIDDEN = "(not shown)"
 # Names of secret settings, such as registry credentials, pod environments and headers. The path of a key file is not
 # secret.
 _SECRET = re.compile(
@@ -116,13 +116,13 @@ def pairs(content: str) -> Iterator[tuple[str, str]]:
 
 def is_exact(value: str) -> bool:
     """Return whether a value from settings() is complete, that is, neither hidden nor truncated."""
-    return value != _HIDDEN and len(value) <= _MAX_TEXT
+    return value != HIDDEN and len(value) <= _MAX_TEXT
 
 
 def _value(name: str, values: list[str]) -> str:
     value = ", ".join(sorted(values))
     if _SECRET.search(name) or _LOGIN.search(value):
-        return _HIDDEN
+        return HIDDEN
     if len(value) <= _MAX_TEXT:
         return value
     return f"{value[:_MAX_TEXT]}... ({hashlib.sha256(value.encode()).hexdigest()[:12]})"

@@ -27,6 +27,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.mod
     Expected,
     nothing,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import manual_edits
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 
 
@@ -41,37 +42,36 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
-            found = self._expected(arguments, task_vars)
+            found, files = self._expected(arguments, task_vars)
         except (collection.KubesprayError, OSError, StateError):
             # Ignore the error: the next task reads the same files, and reports it without no_log hiding it.
-            found = {}
+            found, files = {}, []
         except RefusedError as exc:
             say(exc.msg)
             raise
         hosts = {
             host for each in found.values() for check in each["checks"] for host in check["hosts"]
         }
-        return {"settings": found, "hosts": sorted(hosts)}
+        hosts.update(host for each in files for host in each["hosts"])
+        return {"settings": found, "files": files, "hosts": sorted(hosts)}
 
     def _expected(
         self, arguments: dict[str, Any], task_vars: dict[str, Any]
-    ) -> dict[str, Expected]:
+    ) -> tuple[dict[str, Expected], list[dict[str, list[str]]]]:
         view, stage = RunView(self, task_vars), arguments["stage"]
         if not (view.control_plane and view.directory):
-            return {}
+            return {}, []
         first = view.control_plane[0]
         ignored = options.name_list(Settled(view.hostvars[first]), IGNORED, "VARIABLE")
         before = None if stage == "adopt" else view.recorded_settings
         if before is None and stage != "adopt":
-            return {}
+            return {}, []
         history = view.history(before, wanted_by(view.groups, {}, arguments["settings"]).settings)
         if history is None:
-            return {}
+            return {}, []
         changed, builder = history.changed(history.recorded.hosts), Builder(history, first)
         applied = {*view.extra.get(STEP, {}).get("names", ())} - {*changed}
         unchanged = builder.unchanged(applied if stage == "record" else None)
         found = {**unchanged, **builder.changed(changed)}
-        return {
-            name: nothing(name in changed) if name in ignored else each
-            for name, each in found.items()
-        }
+        found |= {name: nothing(name in changed) for name in found if name in ignored}
+        return found, [] if stage == "record" else manual_edits.files_to_read(history)

@@ -25,11 +25,24 @@ class ActionModule(ControllerAction):
     results = ("expected",)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        checks = checks_of(arguments["expected"]["settings"], task_vars["inventory_hostname"])
+        host, expected = task_vars["inventory_hostname"], arguments["expected"]
+        checks = checks_of(expected["settings"], host)
+        files = [
+            path
+            for each in expected.get("files", ())
+            if host in each["hosts"]
+            for path in each["paths"]
+        ]
         options = {
             **arguments,
-            "expected": {name: {**each, "hosts": []} for name, each in checks.items()},
+            "expected": {
+                "checks": {name: {**each, "hosts": []} for name, each in checks.items()},
+                "files": files,
+            },
         }
         result = self._execute_module("k8n.cluster.settings_probe", options, task_vars=task_vars)
-        addons = {"addons": result.get("addons")} if arguments["addons"] else {}
-        return {"states": result.get("states", {}), **addons}
+        asked = [
+            *(["addons", "calico"] if arguments["addons"] else []),
+            *(["files"] if files else []),
+        ]
+        return {"states": result.get("states", {}), **{key: result.get(key) for key in asked}}

@@ -46,8 +46,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.ver
     Status,
     Verdict,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import manual_edits
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import (
+    calico,
+    manual_edits,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.text import refusals
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import is_word
 
 display = Display()
@@ -222,7 +226,7 @@ class ActionModule(ControllerAction):
                 if installed and not self._task.check_mode:
                     rollback.clear(folder)
                 if arguments["adopt"]:
-                    _show_edits(history, folder, arguments["observed"])
+                    _show_edits(history, folder, view.control_plane[0], arguments["observed"])
         except Exception as exc:  # only warn: the cluster is healthy, and only plan needs the file
             display.warning(
                 f"{changes.FILE} was not written, so k8n.cluster.plan may wrongly report changed settings: {exc}"
@@ -242,11 +246,16 @@ def _is_changing(folder: Path) -> bool:
     return bool(operations.started or (up and up.state != operation.FAILED))
 
 
-def _show_edits(history: History, folder: Path, observed: Mapping[str, Any]) -> None:
+def _show_edits(history: History, folder: Path, first: str, observed: Mapping[str, Any]) -> None:
     try:
-        if lines := manual_edits.find(
-            history, drift.STATE.read(folder) or {}, observed=observed
-        ).lines:
+        edits = manual_edits.find(history, drift.STATE.read(folder) or {}, observed=observed)
+        asserted = calico.find(history, first, observed)
+        if lines := [
+            *edits.lines,
+            *edits.unchecked,
+            *asserted.lines,
+            *refusals(asserted.refusals, "WARNING"),
+        ]:
             say("\n".join([*lines, ""]))
     except Exception as exc:  # only warn: adopt has succeeded, and plan checks for edits again
         display.warning(f"The hosts were not checked for manual edits: {exc}")

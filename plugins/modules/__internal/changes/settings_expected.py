@@ -44,6 +44,12 @@ settings:
   description: The input of C(k8n.cluster.settings_probe), by variable. Its form is private.
   returned: success
   type: dict
+files:
+  description: The files that C(k8n.cluster.settings_probe) reads, to find manual edits. Their form is private.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 0.5.0
 hosts:
   description: The hosts on which there is something to observe.
   returned: success

@@ -23,7 +23,7 @@ options:
     type: raw
     required: true
   addons:
-    description: Also return RV(addons). It needs a control plane host.
+    description: Also return RV(addons) and RV(calico). It needs a control plane host.
     type: bool
     default: false
     version_added: 0.4.0
@@ -55,15 +55,29 @@ addons:
   type: list
   elements: dict
   version_added: 0.4.0
+calico:
+  description: The IP pools and the version that C(calicoctl.sh) reports. Their form is private.
+  returned: if O(addons=true)
+  type: dict
+  version_added: 0.5.0
+files:
+  description: The text of the files that O(expected) names for this host, by path. It may have secrets. Use C(no_log).
+  returned: if O(expected) names files
+  type: dict
+  version_added: 0.5.0
 """
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import CONFIGURED
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation import Host, Observer
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation import (
+    Host,
+    Observer,
+    texts,
+)
 
 
 def main() -> None:
-    """Report whether each changed setting has taken effect. `expected` has the checks for this host."""
+    """Report whether each changed setting has taken effect. `expected` has this host's checks and files."""
     module = AnsibleModule(
         argument_spec={
             "expected": {"type": "raw", "required": True},
@@ -73,11 +87,12 @@ def main() -> None:
         supports_check_mode=True,
     )
     host = Host(module.params)
-    observer = Observer(host)
+    observer, expected = Observer(host), module.params["expected"]
     module.exit_json(
         changed=False,
-        states={name: observer.state(each) for name, each in module.params["expected"].items()},
-        **({"addons": host.addons()} if module.params["addons"] else {}),
+        states={name: observer.state(each) for name, each in expected["checks"].items()},
+        files=texts(expected["files"]),
+        **(host.cluster_state() if module.params["addons"] else {}),
     )
 
 

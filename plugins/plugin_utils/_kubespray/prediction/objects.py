@@ -13,6 +13,7 @@ whole.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Collection, Sequence
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.addon_objects import (
@@ -26,11 +27,13 @@ from ..settings.values import Values
 from .conditions import UNKNOWN
 from .difference import selector
 from .outputs import Output
-from .overwrites import Edit, Files, Templates, destination
+from .overwrites import Edit, Files, Templates, Texts
+from .whole_files import destination
 
 # kubeadm writes this ConfigMap, and replaces the _UNSET values with its own defaults.
 _KUBE_PROXY = "ConfigMap/kube-system/kube-proxy"
 _UNSET = ("", "0", "0.000s", "[]", "{}", "null")
+_READ = re.compile(r"(ConfigMap|(DaemonSet|Deployment)\.apps)/kube-system/")
 _ROLES = ("kubernetes-apps", "network_plugin")
 
 
@@ -61,6 +64,10 @@ class Objects(Templates):
             )
         ]
 
+    def compared(self, texts: Texts) -> set[str]:
+        """Return the rendered objects of the kinds that settings_probe reads."""
+        return {path for path in self._now if _READ.match(path)}
+
     def _deleted(self, path: str, expected: Sequence[str], live: Collection[str]) -> list[str]:
         if path == _KUBE_PROXY or TOO_LARGE in live:
             return []
@@ -70,6 +77,9 @@ class Objects(Templates):
         if destination(task).endswith("/kubeadm-config.yaml"):
             return task.role != "download" and self._runs(task, True)
         return bool(task.templates) and task.role.startswith(_ROLES) and self._runs(task, False)
+
+    def _whole_writers(self) -> list[Task]:
+        return []
 
     def _selector(self, task: Task) -> object:
         return selector(task)

@@ -24,6 +24,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.entries impor
 
 from ..index.parsing import Loader
 from ..settings.values import Values
+from . import static_pods
 
 _COMPONENTS = {
     "apiServer": "kube-apiserver", "controllerManager": "kube-controller-manager", "scheduler": "kube-scheduler",
@@ -41,7 +42,8 @@ class Output(NamedTuple):
     """One result of a task, such as a file, a sysctl or an API object.
 
     `kind` is one of the kinds that settings_probe observes. For an object, `target` is KIND/NAMESPACE/NAME.
-    `is_certain` is true if the output depends on no condition that is known only at run time.
+    `is_certain` is true if the output depends on no condition that is known only at run time. For flags, `pod`
+    has the other fields of the static pod.
     """
 
     kind: str
@@ -49,6 +51,7 @@ class Output(NamedTuple):
     entries: frozenset[Entry] = frozenset()
     is_certain: bool = True
     role: str = ""
+    pod: frozenset[Entry] = frozenset()
 
 
 def of_file(path: str, text: str) -> Iterator[Output]:
@@ -74,9 +77,9 @@ def of_document(document: Any) -> Iterator[Output]:
     kind, metadata = document.get("kind"), document.get("metadata")
     if kind == "ClusterConfiguration":
         for section, component in _COMPONENTS.items():
-            yield _output("flags", component, of_text(_flags(document.get(section) or {})))
+            yield _static_pod(component, document, document.get(section) or {})
         if local := (document.get("etcd") or {}).get("local"):
-            yield _output("flags", "etcd", of_text(_flags(local)))
+            yield _static_pod("etcd", document, local)
     elif kind == "KubeProxyConfiguration":
         yield _config_map("kube-proxy", {"config.conf": yaml.safe_dump(document)})
     elif kind and kind != "Pod" and isinstance(metadata, Mapping) and metadata.get("name"):
@@ -104,6 +107,11 @@ def of_variables(values: Values) -> Iterator[Output]:
             )
     if mtu := values.number(_MTU.get(values.text("kube_network_plugin") or "", "")):
         yield Output("pod_mtu", str(mtu))
+
+
+def _static_pod(component: str, cluster: Mapping[str, Any], section: Mapping[str, Any]) -> Output:
+    pod = frozenset(static_pods.configured(cluster, section))
+    return _output("flags", component, of_text(_flags(section)))._replace(pod=pod)
 
 
 def _flags(section: Mapping[str, Any]) -> str:

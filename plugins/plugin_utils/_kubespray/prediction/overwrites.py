@@ -11,33 +11,32 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.entries import Entry, normal
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.settings import (
+    HIDDEN,
+    grouped,
     is_collected,
     is_exact,
 )
 
+from ..._text import secrets
 from ..index.parsing import words_of
 from ..index.source import Index
 from ..index.tasks import Task, playbook
 from ..settings.values import Values
+from . import static_pods, whole_files
 from .conditions import UNKNOWN, defaults, set_at_run_time
 from .outputs import Output
 from .rendering import Renderer
+from .whole_files import IN_DRIFT, destination
 
 # Maps a path to its entries (name to value), as the drift check reads them.
 Files = Mapping[str, Mapping[str, str]]
-# The path endings of the files that Kubespray writes. Other files that the drift check reads come from other programs,
-# so Kubespray does not overwrite them.
-_WRITTEN = (
-    "/config.toml",
-    "/etcd.env",
-    "/kubelet.env",
-    "/kubelet-config.yaml",
-    "/kubeadm-config.yaml",
-)
+# Maps a path to the text of the file, or to None if the file does not exist.
+Texts = Mapping[str, str | None]
 # Matches the flags that kubeadm adds by itself, which are therefore not manual edits. See controlplane/manifests.go and
 # etcd/local.go in cmd/kubeadm/app/phases.
 _OF_KUBEADM = re.compile(
@@ -51,6 +50,8 @@ _OF_KUBEADM = re.compile(
     r"|--((peer-)?client-cert-auth|experimental-initial-corrupt-check|feature-gates=InitialCorruptCheck)=true"
     r"|--(experimental-)?watch-progress-notify-interval=5s|--listen-metrics-urls=http://(127\.0\.0\.1|\[::1\]):2381"
 )
+# The names whose values are hidden in addition to the usual ones, because these files can be of any format.
+_MAY_BE_SECRET = re.compile(r"^env\.|auth|key|(^|\.)$", re.IGNORECASE)
 
 
 class Edit(NamedTuple):
@@ -74,8 +75,13 @@ class Edit(NamedTuple):
         return not self.path.startswith("/")
 
     @property
+    def component(self) -> str:
+        """The component, if kubeadm writes the file."""
+        return static_pods.component_of(self.path)
+
+    @property
     def is_flag(self) -> bool:
-        return "/manifests/" in self.path
+        return bool(self.component) and self.name.startswith("--")
 
 
 class Templates:
@@ -89,7 +95,8 @@ class Templates:
         self.tasks: dict[str, Task] = {}
         self._unrendered: set[str] = set()
         writers = {task.source: task for task in playbook(index).tasks if self._is_writer(task)}
-        self._writers = [*writers.values()]
+        self._whole = self._whole_writers()
+        self._writers = [*writers.values(), *self._whole]
         names = words_of(str([self._selector(task) for task in self._writers]))
         self._facts = [
             task
@@ -106,6 +113,11 @@ class Templates:
     def accept(self, values: Values) -> None:
         """Treat the entries that these variables produce as expected too, not as manual edits."""
         self._accepted.append(self.render(values))
+        # An earlier patch whose result is unknown can explain any difference.
+        for path in [*self._now]:
+            component = static_pods.component_of(path)
+            if component and static_pods.patched(values, component) is None:
+                del self._now[path]
 
     def render(self, values: Values, path: str = "") -> dict[str, frozenset[Entry]]:
         """Return the rendered entries by path, omitting files whose template cannot be predicted."""
@@ -115,11 +127,19 @@ class Templates:
                 self._unrendered.update(task.templates)
             for each in outputs or ():
                 if target := self._target(each, values):
-                    found[target], self.tasks[target] = each.entries, task
+                    self.tasks[target] = task
+                    found[target] = (
+                        each.entries | each.pod | whole_files.mirror_tables(each.entries)
+                    )
+                    if each.kind == "flags":
+                        found[target] |= static_pods.patched(values, each.target) or set()
         return found
 
     def _is_writer(self, task: Task) -> bool:
-        return destination(task).endswith(_WRITTEN) and task.role != "download"
+        return destination(task).endswith(IN_DRIFT) and task.role != "download"
+
+    def _whole_writers(self) -> list[Task]:
+        return whole_files.writers(self.index, self.values)
 
     def _selector(self, task: Task) -> object:
         """The part of a task that chooses its templates."""
@@ -127,7 +147,7 @@ class Templates:
 
     def _target(self, output: Output, values: Values) -> str:
         """Return the path under which the output is compared, or "" if it is not compared."""
-        if output.kind == "flags" and not values.raw("kubeadm_patches"):
+        if output.kind == "flags" and static_pods.patched(values, output.target) is not None:
             return f"{values.text('kube_config_dir')}/manifests/{output.target}.yaml"
         return output.target if output.kind == "file" else ""
 
@@ -149,32 +169,65 @@ class Templates:
         return [
             path
             for path in files
-            if path.endswith((*_WRITTEN, "/kube-apiserver.yaml")) and path not in self._now
+            if (path.endswith(IN_DRIFT) or static_pods.component_of(path)) and path not in self._now
         ]
 
-    def edits(self, files: Files) -> Iterator[Edit]:
-        files = {path: dict(map(_unquoted, live.items())) for path, live in files.items()}
-        for path, entries in self._now.items():
-            for name, value in files.get(path, {}).items():
-                edit = Edit(
-                    path,
-                    name,
-                    value,
-                    ", ".join(sorted(each for key, each in entries if key == name)),
-                )
+    def compared(self, texts: Texts) -> set[str]:
+        """Return the paths that edits() compares in full or that do not exist, given a host's texts."""
+        return {path for path, text in texts.items() if text is None} | {
+            path
+            for path in self._now
+            if path.endswith(IN_DRIFT) or _parsed(path, texts) is not None
+        }
+
+    def edits(self, files: Files, texts: Texts = MappingProxyType({})) -> Iterator[Edit]:
+        """Yield the edits. `files` comes from the drift check, and `texts` from settings_probe."""
+        for path in self._now:
+            is_whole = any(self.tasks[path] is task for task in self._whole)
+            live = dict(map(_unquoted, () if is_whole else files.get(path, {}).items()))
+            for name, value in live.items():
+                edit = Edit(path, name, value, self._written(path, name))
                 if not self._survives(edit) and not any(
                     has(each.get(path, ()), edit) for each in self._accepted
                 ):
                     yield edit
-        for path in (each for each in self._now if each in files):
-            always = frozenset.intersection(
-                *(each.get(path, frozenset()) for each in self._accepted)
-            )
-            expected = {
-                name: value for name, value in sorted(always) if UNKNOWN not in name + value
-            }
-            for name in self._deleted(path, [*filter(is_collected, expected)], files[path]):
-                yield Edit(path, name, "", expected[name])
+            parsed = _parsed(path, texts) or []
+            yield from self._unexpected(path, parsed)
+            if names := dict(parsed) if is_whole else live:
+                yield from self._missing(path, names)
+
+    def _written(self, path: str, name: str) -> str:
+        return ", ".join(sorted(value for key, value in self._now[path] if key == name))
+
+    def _unexpected(self, path: str, live: Iterable[Entry]) -> Iterator[Edit]:
+        """Compare exact entries, including secrets, and then hide those."""
+        accepted = {_line(*each) for found in self._accepted for each in found.get(path, ())}
+        patterns = [re.escape(each) for each in accepted if UNKNOWN in each]
+        wild = re.compile("|".join(patterns).replace(re.escape(UNKNOWN), ".*"), re.DOTALL)
+        differing = [
+            each
+            for each in dict.fromkeys(live)
+            if (line := _line(*each)) not in accepted and not wild.fullmatch(line)
+        ]
+        shown = grouped(differing)
+        for name, value in dict(differing).items():
+            if not name.startswith(static_pods.VOLUMES):
+                value = (
+                    HIDDEN if _is_hidden(name, shown.get(name, value)) else shown.get(name, value)
+                )
+            label = name + "(a line)" if name[-1:] in ("", ".") else name
+            yield Edit(path, secrets.without_url_secrets(label), value, self._written(path, name))
+
+    def _missing(self, path: str, live: Collection[str]) -> Iterator[Edit]:
+        always = frozenset.intersection(*(each.get(path, frozenset()) for each in self._accepted))
+        is_pod = bool(static_pods.component_of(path))
+        expected = {
+            name: value
+            for name, value in sorted(always)
+            if UNKNOWN not in name + value and (name.startswith("--") or not is_pod)
+        }
+        for name in self._deleted(path, [*filter(is_collected, expected)], live):
+            yield Edit(path, secrets.without_url_secrets(name), "", expected[name])
 
     def _deleted(self, path: str, expected: Sequence[str], live: Collection[str]) -> list[str]:
         """Return the expected entries that the file lacks.
@@ -186,10 +239,10 @@ class Templates:
 
     def _survives(self, edit: Edit) -> bool:
         """Return whether an entry that the template lacks survives a Kubespray run, because kubeadm generates it."""
-        is_kubeadms = edit.name[:2] != "--" or bool(
-            _OF_KUBEADM.fullmatch(f"{edit.name}={edit.value}")
-        )
-        return edit.is_flag and not edit.written and is_kubeadms
+        # The other fields of a manifest are compared from its text.
+        if not edit.is_flag:
+            return bool(edit.component)
+        return not edit.written and bool(_OF_KUBEADM.fullmatch(f"{edit.name}={edit.value}"))
 
     def _of_run(self) -> dict[str, Any]:
         """Return {name: UNKNOWN} for each string variable in the templates whose value may differ in the real run.
@@ -197,7 +250,8 @@ class Templates:
         These are the variables that a task sets, and those that depend on group membership.
         """
         later = set_at_run_time(self.index)
-        return {
+        inserted = whole_files.placeholders(self.index, self.values, self._whole)
+        return dict.fromkeys(inserted, UNKNOWN) | {
             name: UNKNOWN
             for task in self.tasks.values()
             for name in task.words
@@ -205,6 +259,35 @@ class Templates:
             and (name in later or "groups[" in raw)
             and name not in str(task.scopes)
         }
+
+
+def _parsed(path: str, texts: Texts) -> list[Entry] | None:
+    """Return the entries of a host's file, or None if its text is missing or invalid."""
+    if (text := texts.get(path)) is None:
+        return None
+    if not (component := static_pods.component_of(path)):
+        return whole_files.entries(path, text)
+    pod = static_pods.read(text, component)
+    return None if pod is None else sorted(pod.entries)
+
+
+def _line(name: str, value: str) -> str:
+    return f"{name}\n{_normal(name, value)}"
+
+
+def _normal(name: str, value: str) -> str:
+    """Like normal(), and ignore the spaces in a TOML list."""
+    value = normal(name, value)
+    return value.replace(" ", "") if value[:1] + value[-1:] == "[]" else value
+
+
+def _is_hidden(name: str, value: str) -> bool:
+    return bool(
+        _MAY_BE_SECRET.search(name)
+        or secrets.in_name(f"{name} {value}")
+        or secrets.in_url(f"{name} {value}")
+        or UNKNOWN in value
+    )
 
 
 def _unquoted(entry: Entry) -> Entry:
@@ -216,18 +299,14 @@ def _unquoted(entry: Entry) -> Entry:
     return (flag[2], entry[1].removesuffix(flag[1])) if flag else entry
 
 
-def destination(task: Task) -> str:
-    """Return the unrendered `dest` of a template task, or "" for any other task."""
-    options = task.entry.get("template")
-    return str(options.get("dest")) if isinstance(options, Mapping) else ""
-
-
-def has(entries: Iterable[Entry], edit: Edit) -> bool:
+def has(entries: Collection[Entry], edit: Edit) -> bool:
     """Return whether the rendered entries may contain the edited value."""
 
     def parts(value: str) -> set[str]:
         return {normal(edit.name, part) for part in value.split(", ")}
 
+    if _line(edit.name, edit.value) in {_line(*each) for each in entries if each[0] == edit.name}:
+        return True
     values = ", ".join(found := [value for name, value in entries if name == edit.name])
     return bool(found) and (
         UNKNOWN in values or not is_exact(edit.value) or parts(edit.value) <= parts(values)

@@ -27,7 +27,7 @@ from ..effects.model import CHECKPOINT
 from ..messages import Refusal
 from ..recovery import identity
 from ..recovery import planning as recovery
-from ..risks import cert_manager, disruption, manual_edits, runtimes
+from ..risks import calico, cert_manager, disruption, manual_edits, runtimes
 from ..step import Step
 from ..steps import repair
 from ..steps.rollback import Rollback
@@ -168,6 +168,8 @@ def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
     blank = [host for host in view.cluster.kubelets if host not in nodes or host in diagnosis.lost]
     refused = [*guard.of_new_hosts(history, view.states, blank)] if nodes else []
     refused += _at_start(made.steps[0], view)
+    asserted = calico.find(history, view.control_plane[0], view.observed, made.steps)
+    refused += asserted.refusals
     edits, versions = manual_edits.Overwritten(), view.record.versions if view.record else {}
     if not (view.begun or view.given.repair or diagnosis.blocks) and any(
         step.configures_cluster for step in made.steps
@@ -181,9 +183,9 @@ def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
         step.members for step in made.steps
     ):
         refused += edits.refusals(view.given.confirmed)
-    return made._replace(
-        steps=(), refused=(*made.refused, *refused)
-    ) if refused else made, edits.lines
+    if refused:
+        made = made._replace(steps=(), refused=(*made.refused, *refused))
+    return made, [*edits.lines, *edits.unchecked, *asserted.lines]
 
 
 def _at_start(step: Step, view: View) -> Iterator[Refusal]:

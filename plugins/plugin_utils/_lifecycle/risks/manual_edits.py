@@ -19,12 +19,13 @@ import yaml
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.addon_objects import EDITED
 
 from ..._checks.deployed import drift
+from ..._kubespray.index import source
 from ..._kubespray.index.tasks import Task
-from ..._kubespray.prediction import keeping
-from ..._kubespray.prediction.conditions import UNKNOWN
+from ..._kubespray.prediction import keeping, whole_files
+from ..._kubespray.prediction.conditions import UNKNOWN, prepared
 from ..._kubespray.prediction.difference import Predictor
 from ..._kubespray.prediction.objects import Objects
-from ..._kubespray.prediction.overwrites import Edit, Files, Templates
+from ..._kubespray.prediction.overwrites import Edit, Files, Templates, Texts
 from ..._kubespray.reach import Roles
 from ..._kubespray.settings.history import History
 from ..._live.shape import SETTINGS, fits
@@ -34,11 +35,13 @@ from ..differences.changes import UPGRADE_SETUP
 from ..messages import Refusal
 from ..options import CONFIRM
 from ..step import Step
+from . import unchecked
 
 NAME = "manual_edits"
 # The maximum number of groups of hosts to compare or list. Hosts with identical variables or edits form one group.
 _MAX_GROUPS = 8
 _MAX_LISTED = 30
+_MAX_TEXT = 2**16
 _ADDONS = "the add-ons"
 
 
@@ -53,6 +56,8 @@ class Overwritten(NamedTuple):
     lines: Sequence[str] = ()
     # The hosts whose edits cannot be explained by a changed setting.
     hosts: Sequence[str] = ()
+    # The lines about the other files and objects that the run may write.
+    unchecked: Sequence[str] = ()
 
     def refusals(self, confirmed: Collection[str]) -> Iterator[Refusal]:
         if self.hosts and NAME not in confirmed:
@@ -78,6 +83,21 @@ def old_values(history: History, changed: Mapping[str, Sequence[str]], host: str
     return {
         name: old_value(history, name, host) for name, hosts in changed.items() if host in hosts
     }
+
+
+def files_to_read(history: History) -> list[dict[str, list[str]]]:
+    """Return the "paths" whose text find() needs, for each group of "hosts". Raises KubesprayError."""
+    alike: dict[int, list[str]] = {}
+    for host in history.digests:
+        alike.setdefault(id(history.values(host)), []).append(host)
+    index = source.of(history.root)
+    return [
+        {
+            "hosts": hosts,
+            "paths": [*whole_files.paths(index, prepared(index, history.values(hosts[0])))],
+        }
+        for hosts in [*alike.values()][:_MAX_GROUPS]
+    ]
 
 
 def find(
@@ -112,14 +132,28 @@ def find(
             templates.accept(predictor.with_old(old))
         unknown = {name for name, value in old.items() if value is UNKNOWN}
         hidden = roles.derived(unknown | templates.unknown_among(history.own(hosts[0])))
+        texts = {host: _texts(observed.get(host)) for host in hosts}
         for host in hosts:
-            found.add_files(templates, files[host], hidden, host, steps)
+            found.add_files(templates, files[host], texts[host], hidden, host, steps)
+        compared = set.intersection(*map(templates.compared, texts.values()))
+        found.written |= {*unchecked.find(roles, history.values(hosts[0]), hosts, steps)} - compared
         if reader in hosts:
             objects = Objects(roles.index, predictor.values, partial(_is_run, steps, reader))
             if old:
                 objects.accept(predictor.with_old(old))
             found.add_objects(objects, drift.by_place(addons[reader]), hidden, upgrades)
-    return Overwritten([*found.lines(_beyond_limit(groups.values()))], found.certain)
+    return Overwritten(
+        [*found.lines(_beyond_limit(groups.values()))], found.certain, [*found.unchecked()]
+    )
+
+
+def _texts(result: Mapping[str, Any] | None) -> Texts:
+    found = (result or {}).get("files")
+    return {
+        path: text
+        for path, text in (found.items() if isinstance(found, Mapping) else ())
+        if text is None or (isinstance(text, str) and len(text) <= _MAX_TEXT)
+    }
 
 
 class _Found:
@@ -132,12 +166,16 @@ class _Found:
     def __init__(self) -> None:
         self.certain: list[str] = []
         self.unpredicted: set[str] = set()
-        self._alike: dict[tuple[Edit, ...], tuple[Templates, list[str]]] = {}
+        # The files and objects that the run may write, without the compared files.
+        self.written: set[str] = set()
+        self._compared_objects: set[str] = set()
+        self._alike: dict[tuple[Edit, ...], tuple[Templates, Texts, list[str]]] = {}
 
     def add_files(
         self,
         templates: Templates,
         live: Files,
+        texts: Texts,
         hidden: Set[str],
         host: str,
         steps: Sequence[Step] | None,
@@ -146,10 +184,10 @@ class _Found:
         tasks = templates.tasks
         if edits := tuple(
             each
-            for each in templates.edits(live)
-            if _is_run(steps, host, tasks[each.path], each.is_flag)
+            for each in templates.edits(live, texts)
+            if _is_run(steps, host, tasks[each.path], bool(each.component))
         ):
-            self._alike.setdefault(edits, (templates, []))[1].append(host)
+            self._alike.setdefault(edits, (templates, texts, []))[2].append(host)
         # Count the host as certainly edited only for an entry with a value. A missing entry may just be a setting that
         # was never applied.
         if any(each.value and not tasks[each.path].reads(hidden) for each in edits):
@@ -157,10 +195,11 @@ class _Found:
 
     def add_objects(self, objects: Objects, live: Files, hidden: Set[str], upgrades: bool) -> None:
         self.unpredicted.update(objects.unpredicted(live))
+        self._compared_objects = objects.compared({})
         if edits := tuple(
             each for each in objects.edits(live) if not (upgrades and each.key == "image")
         ):
-            self._alike[edits] = (objects, [_ADDONS])
+            self._alike[edits] = (objects, {}, [_ADDONS])
         if any(
             EDITED in live[each.path] and not objects.tasks[each.path].reads(hidden)
             for each in edits
@@ -175,9 +214,12 @@ class _Found:
         if self.unpredicted:
             yield f"\nNot checked for manual edits: {some(sorted(map(printable, self.unpredicted)))}."
 
+    def unchecked(self) -> Iterator[str]:
+        return unchecked.lines(self.written - self._compared_objects - self.unpredicted)
 
-def _beyond_limit(groups: Iterable[tuple[object, Sequence[str]]]) -> list[str]:
-    return [host for _each, hosts in [*groups][_MAX_GROUPS:] for host in hosts]
+
+def _beyond_limit(groups: Iterable[tuple[Any, ...]]) -> list[str]:
+    return [host for *_each, hosts in [*groups][_MAX_GROUPS:] for host in hosts]
 
 
 def _is_run(steps: Sequence[Step] | None, host: str, task: Task, by_kubeadm: bool) -> bool:
@@ -194,13 +236,16 @@ def _writes(step: Step, host: str, task: Task, by_kubeadm: bool) -> bool:
     return not step.tags or task.runs_with({*step.tags.split(",")})
 
 
-def _lines(edits: Sequence[Edit], templates: Templates, hosts: Sequence[str]) -> Iterator[str]:
-    variables, kept = keeping.variables(templates, edits)
+def _lines(
+    edits: Sequence[Edit], templates: Templates, texts: Texts, hosts: Sequence[str]
+) -> Iterator[str]:
+    variables, kept = keeping.variables(templates, edits, texts)
+    lost = {*edits} - {*kept}
     yield f"\nOVERWRITTEN by Kubespray on {some(hosts)}:"
     for each in edits[:_MAX_LISTED]:
         # Do not print the new value, which may be a secret.
         outcome = "restored" if not each.value else "replaced" if each.written else "removed"
-        outcome += "" if each in kept else "; no variable was found"
+        outcome += f"; {keeping.obstacle(each, lost, texts)}" if each in lost else ""
         yield "   " + printable(
             f"{each.path}: {each.name} is {each.value or 'missing'} ({outcome})"
         )
