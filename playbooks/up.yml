@@ -95,6 +95,7 @@
           tags: [always]
       vars:
         init_dir: "{{ __k8n_up.path }}"
+        init_kubespray_source: "{{ k8n_kubespray_source | default('') }}"
         init_ara: "{{ k8n_ara | default(false) }}"
         init_goes_on: true
       when: _k8n_hosts_first

@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
@@ -53,9 +53,9 @@ class Upgrading(Step):
     def _alive(self) -> list[str]:
         return step_runs.without(self.nodes.dead)
 
-    def _facts(self, command: Command = FACTS) -> Iterator[Command]:
+    def _facts(self, command: Sequence[str] = tuple(FACTS)) -> Iterator[Command]:
         """Yield the runs that cache the facts of all hosts. `command` may be any Kubespray run that gathers them."""
-        return step_runs.on_all_hosts(command, self.nodes.dead)
+        return step_runs.on_all_hosts([*command], self.nodes.dead)
 
     def remainder_of(self, saved: Step) -> Step | None:
         return (
