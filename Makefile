@@ -52,7 +52,7 @@ test: setup ## the CI suite: lint, types, unit, sanity, Molecule and integration
 	@.venv/bin/nox
 
 test-all: setup ## before a release: test, then the slow tests, fuzzing, mutants, and every ansible-core and Kubespray
-	@.venv/bin/nox
+	@K8N_ALL_WAYS=1 .venv/bin/nox
 	@.venv/bin/nox -s molecule -- firewall alternative
 	@.venv/bin/nox -s integration -- -m slow
 	@.venv/bin/nox -s 'fuzz(minute)' mutants e2e-one integration-core controller execution-environment

@@ -23,7 +23,7 @@
 # This play targets the same hosts as the planning play in plan.yml, so each of them has the registered plan. With
 # localhost included, a failure here leaves no host to run the later plays.
 - name: Apply the plan
-  hosts: all:localhost
+  hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   any_errors_fatal: true

@@ -12,7 +12,9 @@
 # A host that cannot be inspected does not stop the play. The checks that need its facts are reported as unknown, never
 # as passed.
 - name: Collect the inputs of Kubespray's own checks
-  hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
+  hosts: >-
+    {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'
+       if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   ignore_errors: true
   ignore_unreachable: true
@@ -55,7 +57,10 @@
 # Sets the value for ignore_assert_errors on every inventory host, because Kubespray's first play reads that variable on
 # all of them. Skipped in a run on one batch of hosts.
 - name: Kubespray's own checks stay on, unless every failing one is waived
-  hosts: "{{ 'all:!all' if k8n_batch | default(false) | bool else 'all' }}"
+  hosts: >-
+    {{ 'all:!all' if k8n_batch | default(false) | bool
+       or not lookup('k8n.cluster.__internal.selected')
+       else 'all' }}
   gather_facts: false
   become: false
   strategy: linear

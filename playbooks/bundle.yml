@@ -6,7 +6,7 @@
 
 # Run this on a machine with internet access. No inventory host is contacted.
 - name: Create a bundle for an air-gapped installation
-  hosts: localhost
+  hosts: "{{ 'localhost' if lookup('k8n.cluster.__internal.selected', limit=false) else 'all:!all' }}"
   connection: local
   gather_facts: false
   become: false

@@ -6,7 +6,7 @@
 
 # Run this in the air-gapped environment, on the machine that has the bundle.
 - name: Serve an offline bundle
-  hosts: localhost
+  hosts: "{{ 'localhost' if lookup('k8n.cluster.__internal.selected', limit=false) else 'all:!all' }}"
   connection: local
   gather_facts: true
   become: true

@@ -6,9 +6,12 @@
 
 # Runs once and contacts no host. It targets all inventory hosts, so that it also runs with any --limit or without
 # cluster groups. localhost is used only for an empty inventory: if it were always included, it would keep the run going
-# after all cluster hosts have failed.
+# after all cluster hosts have failed. The lookup is false if the user's playbook imports ours, and --tags or --limit
+# selects only its other plays.
 - name: Check Kubespray and the command line
-  hosts: "{{ groups['all'] | default(['localhost'], true) }}"
+  hosts: >-
+    {{ groups['all'] | default(['localhost'], true)
+       if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: false
   any_errors_fatal: true

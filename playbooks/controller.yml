@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on this machine with Ansible's own Python, overriding any inventory variables for localhost or all.
 - name: Set up Kubespray on the control node
-  hosts: localhost
+  hosts: "{{ 'localhost' if lookup('k8n.cluster.__internal.selected', limit=false) else 'all:!all' }}"
   connection: local
   gather_facts: false
   become: false

@@ -4,7 +4,7 @@
 # Runs on this machine with Ansible's own Python. The play variables override any connection settings from the inventory
 # or group_vars/all. It also works without an inventory, because Ansible provides an implicit localhost.
 - name: Set up the cluster directory
-  hosts: localhost
+  hosts: "{{ 'localhost' if lookup('k8n.cluster.__internal.selected', limit=false) else 'all:!all' }}"
   connection: local
   gather_facts: false
   become: false

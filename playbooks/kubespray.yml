@@ -10,6 +10,7 @@
 - name: Guard the keys and the etcd of an existing cluster
   hosts: >-
     {{ 'all:!all' if k8n_playbook | default('cluster') in ['facts', 'remove_node', 'reset']
+       or not lookup('k8n.cluster.__internal.selected')
        else 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr' }}
   gather_facts: false
   become: true
@@ -59,7 +60,7 @@
   hosts: >-
     {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'
        if k8n_playbook | default('cluster') in ['cluster', 'upgrade_cluster', 'recover_control_plane']
-       else 'all:!all' }}
+       and lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: true
   # Ignore a host that cannot be read, because Kubespray reports it when it runs. change_guard then compares with the
@@ -129,7 +130,8 @@
 - name: Recover from an interrupted kubelet installation
   hosts: >-
     {{ 'k8s_cluster:kube_control_plane:kube_node'
-       if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] else 'all:!all' }}
+       if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster']
+       and lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: true
   # Ignore an unreachable host here, because Kubespray reports it when it runs.
@@ -148,7 +150,9 @@
 # network plugin. They cannot become Ready without that plugin, so skip the wait by setting its retry count to 0.
 - name: Recover from an interrupted control plane installation
   hosts: >-
-    {{ 'kube_control_plane' if k8n_playbook | default('cluster') in ['cluster', 'upgrade_cluster'] else 'all:!all' }}
+    {{ 'kube_control_plane'
+       if k8n_playbook | default('cluster') in ['cluster', 'upgrade_cluster']
+       and lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: true
   # Ignore an unreachable host here, because Kubespray reports it when it runs.
@@ -394,10 +398,12 @@
         __k8n_upgraded: false
 
 # The playbook name is resolved at parse time. If Kubespray is missing or unusable, the lookup returns check_kubespray
-# as a placeholder, and an earlier play stops the run with the real error.
+# as a placeholder, and an earlier play stops the run with the real error. If --tags or --limit may be meant for the
+# user's other plays, kubespray_if_selected.yml decides at run time.
 - name: Run Kubespray
   ansible.builtin.import_playbook: >-
-    {{ 'parts/kubespray_reset.yml' if k8n_playbook | default('cluster') in ['remove_node', 'reset']
+    {{ 'parts/kubespray_if_selected.yml' if not lookup('k8n.cluster.__internal.selected', import_tags=false)
+       else 'parts/kubespray_reset.yml' if k8n_playbook | default('cluster') in ['remove_node', 'reset']
        else lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster')) }}
   vars:
     ignore_assert_errors: "{{ __k8n_ignore_assert_errors }}"
@@ -425,7 +431,8 @@
   hosts: >-
     {{ {'reset': 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr',
         'remove_node': node | default('') if reset_nodes | default(true) | bool else ''
-       }.get(k8n_playbook | default('cluster')) or 'all:!all' }}
+       }.get(k8n_playbook | default('cluster')) or 'all:!all'
+       if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: true
   # The reset has already succeeded, so a failed cleanup is not an error.

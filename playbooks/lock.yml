@@ -6,7 +6,7 @@
 
 # Includes localhost, so that if the lock is refused, localhost fails too and no host is left to run the later plays.
 - name: Lock the cluster
-  hosts: all:localhost
+  hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   any_errors_fatal: true

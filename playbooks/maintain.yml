@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
 - name: Check the inventory
-  hosts: all:localhost
+  hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   any_errors_fatal: true
@@ -25,7 +25,7 @@
   ansible.builtin.import_playbook: k8n.cluster.lock
 
 - name: Maintain the hosts
-  hosts: all:localhost
+  hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   any_errors_fatal: true

@@ -41,7 +41,7 @@
       register: __k8n_runtimes
 
 - name: Plan the changes
-  hosts: all:localhost
+  hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   strategy: linear

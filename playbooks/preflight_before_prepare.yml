@@ -6,7 +6,7 @@
 
 # Without this play, an unreadable inventory would succeed with "no hosts matched".
 - name: Check the inventory
-  hosts: all:localhost
+  hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   any_errors_fatal: true
@@ -20,7 +20,9 @@
 
 # Like preflight, except that problems which prepare fixes do not block.
 - name: Run the preflight checks before prepare
-  hosts: "{{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr') }}"
+  hosts: >-
+    {{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr')
+       if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: false
   # Inspect every host, even if others fail. A failed host becomes a row in the report.

@@ -6,7 +6,7 @@
 
 # Without this play, hosts in groups with outdated names would be skipped, and the run would still succeed.
 - name: Check the inventory
-  hosts: all:localhost
+  hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   any_errors_fatal: true
@@ -23,7 +23,9 @@
 
 # Facts are not gathered: that needs Python and, with become, a sudo that responds in time.
 - name: Prepare the hosts
-  hosts: "{{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr') }}"
+  hosts: >-
+    {{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr')
+       if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   tasks:
     - name: Run the prepare role

@@ -10,7 +10,8 @@
 - name: Configure SSH through the bastion, as Kubespray does
   hosts: >-
     {{ ['k8s_cluster', 'kube_control_plane', 'kube_node', 'etcd', 'calico_rr', k8n_hosts | default('k8s_cluster'),
-        '!bastion' if 'bastion' in groups['all'] | default([]) else '!all'] }}
+        '!bastion' if 'bastion' in groups['all'] | default([]) else '!all']
+       if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: false
   # Ignore errors here. If the bastion does not work, later plays report each host behind it as unreachable.

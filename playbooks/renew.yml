@@ -9,7 +9,7 @@
 
 # Without this play, hosts in groups with outdated names would be skipped, and the run would still succeed.
 - name: Check the inventory
-  hosts: all:localhost
+  hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   any_errors_fatal: true

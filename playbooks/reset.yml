@@ -7,7 +7,7 @@
 # Asks for confirmation, even with --tags. The plays that reset the hosts run only if this play registered a
 # confirmation.
 - name: Confirm the cluster reset
-  hosts: all
+  hosts: "{{ 'all' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   strategy: linear

@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: k8n.cluster.check_kubespray
 
 - name: Open the snapshot
-  hosts: all:localhost
+  hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   any_errors_fatal: true
@@ -50,7 +50,7 @@
         _k8n_read_data: true
 
 - name: Restore the cluster
-  hosts: all:localhost
+  hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   any_errors_fatal: true

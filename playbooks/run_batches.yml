@@ -6,7 +6,7 @@
 
 # Runs on localhost, so that a fact returned by an untrusted host cannot override the variables that select what to run.
 - name: Run the batches on runner machines
-  hosts: localhost
+  hosts: "{{ 'localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   any_errors_fatal: true

@@ -46,7 +46,8 @@
         + groups['etcd'] | default([]) | select('in', groups['kube_control_plane'] | default([])) | list
         + groups['etcd'] | default([]) + groups['kube_control_plane'] | default([])
         + (ansible_play_hosts_all if ansible_limit is defined else []))
-       | select('in', ansible_play_hosts_all) | first | default('localhost') }}
+       | select('in', ansible_play_hosts_all) | first | default('localhost')
+       if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: true
   vars:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # As in init, this runs on this machine with Ansible's own Python, overriding any inventory variables for localhost.
 - name: Set up the cluster directory
-  hosts: localhost
+  hosts: "{{ 'localhost' if lookup('k8n.cluster.__internal.selected', limit=false) else 'all:!all' }}"
   connection: local
   gather_facts: false
   become: false
@@ -61,7 +61,7 @@
 # This is a separate play because first_login starts another ansible-playbook, which inherits the play's variables.
 # Those of the play above would make it connect locally to every host.
 - name: Check the access to the hosts
-  hosts: localhost
+  hosts: "{{ 'localhost' if lookup('k8n.cluster.__internal.selected', limit=false) else 'all:!all' }}"
   strategy: linear
   connection: local
   gather_facts: false
@@ -73,7 +73,7 @@
         path: "{{ __k8n_up.path }}"
 
 - name: Complete a new cluster directory
-  hosts: localhost
+  hosts: "{{ 'localhost' if lookup('k8n.cluster.__internal.selected', limit=false) else 'all:!all' }}"
   connection: local
   gather_facts: false
   become: false
@@ -103,7 +103,7 @@
 # The deployment runs in a new ansible-playbook process, because Ansible reads ansible.cfg, the inventory and group_vars
 # only at startup. That process inherits this play's variables, so the play must not define any.
 - name: Deploy the cluster
-  hosts: localhost
+  hosts: "{{ 'localhost' if lookup('k8n.cluster.__internal.selected', limit=false) else 'all:!all' }}"
   strategy: linear
   connection: local
   gather_facts: false

@@ -5,7 +5,9 @@
   ansible.builtin.import_playbook: k8n.cluster.reach
 
 - name: Collect the cluster state from the hosts
-  hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
+  hosts: >-
+    {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'
+       if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: true
   ignore_errors: true
@@ -31,7 +33,7 @@
 
 # Includes localhost, so that the failure is still reported if every cluster host has failed.
 - name: Verify that the cluster matches the inventory
-  hosts: all:localhost
+  hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
   gather_facts: false
   become: false
   strategy: linear

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import importlib
+import re
 from functools import cache
 from pathlib import Path
 
@@ -39,3 +40,12 @@ def playbook_names() -> list[str]:
     folder = ROOT / "playbooks"
     paths = (*folder.glob("*.yml"), *folder.glob("__internal/*.yml"))
     return sorted(str(each.relative_to(folder).with_suffix("")) for each in paths)
+
+
+def is_local(play) -> bool:
+    """Return whether a play targets only localhost, or no host if its import is not selected."""
+    return bool(
+        re.fullmatch(
+            r"localhost|\{\{ 'localhost'\s+if lookup\(.*\) else 'all:!all' }}", play["hosts"]
+        )
+    )

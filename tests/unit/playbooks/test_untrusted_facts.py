@@ -130,7 +130,7 @@ def wrong(entry: Mapping[str, Any]) -> Iterator[str]:
         yield from (f"{entry['name']}: {name}" for name in sorted(read))
         return
     # The facts of localhost come from the control node, so they are trusted.
-    here = entry.get("connection") == "local" or entry["hosts"] == "localhost"
+    here = entry.get("connection") == "local" or plugin_files.is_local(entry)
     known: set[str] = set()
     for task, own, of_all in flat(entry["tasks"], variables):
         # For a role import, scan its `vars` too, because the role reads them.

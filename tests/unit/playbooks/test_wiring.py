@@ -27,6 +27,10 @@ def entries(name: str) -> list[dict[str, Any]]:
     return found
 
 
+def if_selected(hosts: str) -> str:
+    return f"{{{{ {hosts} if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}}}"
+
+
 def imports(name: str) -> list[str]:
     """Return the playbooks that a playbook imports, in order, with "" for each play."""
     return [
@@ -103,7 +107,7 @@ def test_only_the_preflight_before_prepare_tolerates_problems_that_prepare_will_
     for name in both:
         _groups, _inventory, reach, play = entries(name)
         assert reach["ansible.builtin.import_playbook"] == "k8n.cluster.reach"
-        assert play["hosts"] == f"{{{{ k8n_hosts | default('{CLUSTER}') }}}}"
+        assert play["hosts"].split() == if_selected(f"k8n_hosts | default('{CLUSTER}')").split()
         parts = [task.get("ansible.builtin.import_tasks") for task in play["tasks"]]
         assert parts[0] == "tasks/look.yml" and parts[-1] == "tasks/report.yml"
 
@@ -111,7 +115,10 @@ def test_only_the_preflight_before_prepare_tolerates_problems_that_prepare_will_
 @pytest.mark.parametrize("name", ["preflight", "preflight_before_prepare", "prepare", "renew"])
 def test_playbook_starts_with_an_inventory_check_whose_failure_stops_all_hosts(name: str) -> None:
     inventory = entries(name)[1]
-    assert (inventory["hosts"], inventory["any_errors_fatal"]) == ("all:localhost", True)
+    assert (inventory["hosts"], inventory["any_errors_fatal"]) == (
+        if_selected("'all:localhost'"),
+        True,
+    )
     check = inventory["tasks"][0]
     assert check.get("ansible.builtin.import_tasks", "tasks/inventory.yml") == "tasks/inventory.yml"
     # prepare does not require a control plane in the inventory, because new workers may be in a separate inventory
@@ -233,8 +240,12 @@ def test_merge_evaluates_batch_results_with_the_same_tasks_as_a_single_run(
 
 
 def test_audit_run_as_a_batch_skips_the_play_that_applies_the_waivers() -> None:
-    assert entries("audit")[-1]["hosts"] == (
-        "{{ 'all:!all' if k8n_batch | default(false) | bool else 'all' }}"
+    assert (
+        entries("audit")[-1]["hosts"].split()
+        == (
+            "{{ 'all:!all' if k8n_batch | default(false) | bool "
+            "or not lookup('k8n.cluster.__internal.selected') else 'all' }}"
+        ).split()
     )
 
 

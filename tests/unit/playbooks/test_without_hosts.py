@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots impor
     cluster_files,
     store,
 )
-from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible, plugin_files
 
 pytestmark = pytest.mark.quick
 
@@ -85,8 +85,12 @@ def test_every_localhost_only_playbook_is_run_by_a_test_in_this_file() -> None:
     local = {
         path.stem
         for path in PLAYBOOKS.glob("*.yml")
-        if {play["hosts"] for play in yaml.safe_load(path.read_text()) if "hosts" in play}
-        == {"localhost"}
+        if {
+            plugin_files.is_local(play)
+            for play in yaml.safe_load(path.read_text())
+            if "hosts" in play
+        }
+        == {True}
     }
     tested = re.findall(r'run\(\s*folder,\s*"(\w+)"', Path(__file__).read_text())
     assert "init" in local

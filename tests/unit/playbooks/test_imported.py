@@ -1,0 +1,194 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run each public playbook with --limit, --tags and --skip-tags, imported between plays for web servers, and alone.
+
+The hosts are mocks: ssh is a stub that records its arguments and fails. Kubespray is a stub too.
+`make test` runs a few rows of the table. `make test-all` sets K8N_ALL_WAYS=1, which runs all of them.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
+
+PLAYBOOKS = isolated_ansible.CHECKOUT / "playbooks"
+# The names in the first table of the README.
+PUBLIC = [
+    name
+    for cell in re.findall(
+        r"^\| (`.+?) \|.*\|.*\|$", (PLAYBOOKS / "README.md").read_text(), re.MULTILINE
+    )
+    for name in re.findall(r"\w+", cell)
+]
+WAYS = {
+    "limit": ("--limit", "web"),
+    "tags": ("--tags", "web"),
+    "skip-tags": ("--skip-tags", "k8s"),
+}
+# The playbooks that refuse a --limit without a cluster host if they are the command.
+REFUSING = ("apply", "audit", "deploy", "kubespray", "plan", "reset", "restore")
+KUBESPRAY_PLAYS = """\
+- {hosts: all, gather_facts: false, tags: always, tasks: [{name: Kubespray's first task, debug: {}}]}
+- {hosts: kube_node, gather_facts: false, tasks: [{name: Kubespray's proxy, debug: {}, tags: nginx}]}
+"""
+KUBESPRAY = "collections/ansible_collections/kubernetes_sigs/kubespray"
+FILES = {
+    "hosts": "[web]\nweb1\n[kube_control_plane]\nn1\n[etcd]\nn1\n[kube_node]\nn1\n",
+    "ssh": '#!/bin/sh\necho "$*" >> "$0.calls"\nexit 255\n',
+    "only_web": "web1\n",
+    f"{KUBESPRAY}/galaxy.yml": "version: 2.31.0\n",
+    f"{KUBESPRAY}/meta/runtime.yml": 'requires_ansible: ">=2.17.0"\n',
+    f"{KUBESPRAY}/playbooks/ansible_version.yml": "- hosts: all\n",
+    f"{KUBESPRAY}/playbooks/cluster.yml": KUBESPRAY_PLAYS,
+    f"{KUBESPRAY}/playbooks/reset.yml": KUBESPRAY_PLAYS,
+}
+# These tasks change only the variables of the run.
+HARMLESS = {"Add the hosts to their groups", "Deselect Kubespray"}
+CHECK = "Check that Kubespray can run and the waivers are valid"
+
+exhaustive = pytest.mark.skipif(
+    not os.environ.get("K8N_ALL_WAYS"),
+    reason="Only `make test-all` runs every playbook in every way.",
+)
+
+
+def row(*values: object, often: bool = False) -> object:
+    return pytest.param(*values, marks=() if often else exhaustive)
+
+
+class Run:
+    """One run of ansible-playbook. `tasks` has the names of the tasks that were not skipped."""
+
+    def __init__(self, folder: Path, *arguments: str) -> None:
+        before = {*folder.iterdir()}
+        done = isolated_ansible.ansible(
+            folder, "playbook", "-i", "hosts", *arguments,
+            ANSIBLE_SSH_EXECUTABLE=str(folder / "ssh"), ANSIBLE_DISPLAY_SKIPPED_HOSTS="false",
+        )  # fmt: skip
+        self.code, self.output = done.returncode, done.stdout
+        names = re.findall(r"^TASK \[(.+)\] \*", done.stdout, re.MULTILINE)
+        self.tasks = [name for name in names if name not in HARMLESS]
+        # Includes ssh.calls if any host was contacted.
+        self.created = {*folder.iterdir()} - before
+
+
+@pytest.fixture
+def folder(tmp_path: Path) -> Path:
+    for name, text in FILES.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    (tmp_path / "ssh").chmod(0o700)
+    (tmp_path / "home").mkdir()
+    return tmp_path
+
+
+def site(folder: Path, *playbooks: str, **variables: object) -> str:
+    """Write a playbook that imports these playbooks with the tag k8s, between two plays with the tag web."""
+    before, after = (
+        {"hosts": "web", "gather_facts": False, "tags": ["web"], "tasks": [{"name": name, "debug": {}}]}
+        for name in ("Before", "After")
+    )  # fmt: skip
+    imports = [
+        {"import_playbook": each if "." in each else f"k8n.cluster.{each}", "tags": ["k8s"], "vars": variables}
+        for each in playbooks
+    ]  # fmt: skip
+    (folder / "site.yml").write_text(json.dumps([before, *imports, after]))
+    return "site.yml"
+
+
+def assert_left_out(run: Run) -> None:
+    assert (run.code, run.tasks, run.created) == (0, ["Before", "After"], set()), run.output
+
+
+@pytest.mark.parametrize(
+    ("playbook", "way"), [row(playbook, way) for playbook in PUBLIC for way in WAYS]
+)
+def test_import_is_left_out(folder: Path, playbook: str, way: str) -> None:
+    assert_left_out(Run(folder, site(folder, playbook), *WAYS[way]))
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_all_imports_in_one_playbook_are_left_out(folder: Path, way: str) -> None:
+    assert {"up", "deploy", "apply", "merge"} <= {*PUBLIC}
+    assert_left_out(Run(folder, site(folder, *PUBLIC), *WAYS[way]))
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        row(("--limit", "@only_web")),
+        row(("--limit", "!kube_node")),
+        row(("--limit", "web,localhost")),
+        row(("--limit", "web", "--tags", "web,k8s,nginx")),
+        row(("--tags", "web", "--check", "--diff")),
+    ],
+    ids=" ".join,
+)
+def test_other_forms_of_the_options_leave_deploy_out(folder: Path, options: tuple[str]) -> None:
+    assert_left_out(Run(folder, site(folder, "deploy"), *options))
+
+
+@pytest.mark.parametrize("playbook", [row(each, often=each == "plan") for each in REFUSING])
+def test_limit_without_a_cluster_host_is_an_error_in_a_direct_run(
+    folder: Path, playbook: str
+) -> None:
+    run = Run(folder, f"k8n.cluster.{playbook}", "-b", "--limit", "web")
+    assert run.code == 2, run.output
+    assert "--limit web matches no host of the cluster" in run.output
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        # The tag of the import. This needs the call stack of Ansible, so test it on the newest ansible-core too.
+        pytest.param(("--tags", "k8s"), marks=pytest.mark.quick),
+        row(("--tags", "web,nginx"), often=True),
+        row(("--tags", "preflight")),
+        row(("--tags", "tagged")),
+        row(("--limit", "web,n1")),
+        row(()),
+    ],
+    ids=lambda options: " ".join(options) or "no option",
+)
+def test_selected_import_starts_with_its_checks(folder: Path, options: tuple[str]) -> None:
+    # Without -b, the first check refuses the run.
+    run = Run(folder, site(folder, "kubespray"), "-u", "admin", *options)
+    assert (run.code, run.tasks[-1]) == (2, CHECK), run.output
+
+
+@pytest.mark.parametrize(
+    ("options", "tasks"),
+    [
+        row(("--tags", "k8s"), ["Kubespray's first task", "Kubespray's proxy"], often=True),
+        row(("--tags", "nginx"), ["Kubespray's first task", "Kubespray's proxy"]),
+        row(("--tags", "web"), []),
+    ],
+)
+def test_kubespray_runs_if_the_import_is_selected(
+    folder: Path, options: tuple[str], tasks: list[str]
+) -> None:
+    run = Run(folder, site(folder, str(PLAYBOOKS / "parts/kubespray_if_selected.yml")), *options)
+    assert run.code == 0, run.output
+    assert [name for name in run.tasks if name.startswith("Kubespray")] == tasks
+
+
+@exhaustive
+def test_limit_to_k8n_hosts_selects_the_import(folder: Path) -> None:
+    run = Run(folder, site(folder, "prepare", k8n_hosts="web"), "--limit", "web")
+    assert "Validate the inventory and the host selection" in run.tasks, run.output
+
+
+@pytest.mark.parametrize("playbook", PUBLIC)
+def test_every_play_with_the_tag_always_has_the_condition(playbook: str) -> None:
+    for play in yaml.safe_load((PLAYBOOKS / f"{playbook}.yml").read_text()):
+        if "hosts" in play and "always" in play.get("tags", ()):
+            # The other plays of merge depend on the result of its first play.
+            assert re.search(r"__internal\.selected|__k8n_batches", play["hosts"]), play["name"]
