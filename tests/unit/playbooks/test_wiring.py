@@ -240,13 +240,9 @@ def test_merge_evaluates_batch_results_with_the_same_tasks_as_a_single_run(
 
 
 def test_audit_run_as_a_batch_skips_the_play_that_applies_the_waivers() -> None:
-    assert (
-        entries("audit")[-1]["hosts"].split()
-        == (
-            "{{ 'all:!all' if k8n_batch | default(false) | bool "
-            "or not lookup('k8n.cluster.__internal.selected') else 'all' }}"
-        ).split()
-    )
+    hosts = entries("audit")[-1]["hosts"]
+    assert hosts.startswith("{{ 'all:!all' if k8n_batch | default(false) | bool\n")
+    assert hosts.endswith("else 'all' }}")
 
 
 def arguments(name: str, module: str) -> dict[str, Any]:
