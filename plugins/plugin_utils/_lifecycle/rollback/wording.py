@@ -91,7 +91,7 @@ def difference(host: str, files: Sequence[Mapping[str, Any]], hides_values: bool
         lines.append(f"   {file['path']}")
         for each in file["entries"]:
             value = HIDDEN if hides_values or each["value"] is None else each["value"]
-            lines.append(f"      {each['sign']} {each['name']}: {value}")
+            lines.append(f"      {each['sign']} {each['name'] or 'a line without a key'}: {value}")
     if others := [each["path"] for each in files if each not in with_entries]:
         lines.append(f"   Content not shown: {some(others, 5)}")
     return "\n".join(lines)
