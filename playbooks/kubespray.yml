@@ -314,6 +314,9 @@
   ignore_unreachable: true
   strategy: linear
   tags: [download]
+  vars:
+    # The default, so that a host's fact cannot set it. An import's variable or an extra variable takes precedence.
+    k8n_playbook: cluster
   tasks:
     - name: Check and fetch the files and images
       k8n.cluster.download_probe:
@@ -326,7 +329,7 @@
       ansible.builtin.set_fact:
         kubeadm_images: "{{ __k8n_downloads.cached_images }}"
       when:
-        - k8n_playbook | default('cluster') == 'scale'
+        - k8n_playbook == 'scale'
         - __k8n_downloads.cached_images | default({}) | length > 0
 
     - name: Set skip_downloads

@@ -99,6 +99,7 @@
     - name: Let the kubelet keep its checkpoints again
       k8n.cluster.__internal.rollback.change_step:
         step: end_drain
+      register: __k8n_drain
 
     - name: Uncordon the node, unless it was cordoned before
       k8n.cluster.__internal.rollback.change_step:

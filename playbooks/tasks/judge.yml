@@ -35,7 +35,10 @@
     step: findings
     checked: __k8n_cluster
     wanted: __k8n_whole
-  when: _k8n_change is defined
+  when: _k8n_change | length > 0
+  vars:
+    # The default. apply passes an extra variable.
+    _k8n_change: {}
   run_once: true
 
 - name: Read the versions and settings that Kubespray would install

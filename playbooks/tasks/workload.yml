@@ -9,8 +9,9 @@
     probes: __k8n_cluster_probe
     enabled: "{{ __k8n_wanted.run.verify_workload }}"
     # A change that may need a rollback does not wait a second time if the hosts have not settled.
-    wait: "{{ 0 if _k8n_change is defined and _k8n_waited | float > _k8n_wait | float else _k8n_wait }}"
+    wait: "{{ 0 if _k8n_change and _k8n_waited | float > _k8n_wait | float else _k8n_wait }}"
   vars:
+    _k8n_change: {}
     _k8n_waited: "{{ now().timestamp() - (__k8n_wanted.started | to_datetime('%Y-%m-%dT%H:%M:%S%z')).timestamp() }}"
   run_once: true
   register: __k8n_test

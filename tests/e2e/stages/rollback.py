@@ -53,7 +53,7 @@ def changed_hosts(ran):
 
 
 def rolled_back(cluster, variables, *shown, hosts=1):
-    """Apply a bad setting and expect a rollback, with `shown` in the final message and at most `hosts` changed hosts."""
+    """Apply a bad setting. Expect a rollback, `shown` in the final message, and at most `hosts` changed hosts."""
     before = configuration(cluster)
     cluster.set_variables(**variables)
     assert steps(cluster)

@@ -103,16 +103,21 @@ class ActionModule(ControllerAction):
         watcher.start(has_failed, self.cleanup)
 
     def _start_drain(self) -> dict[str, Any]:
-        reader = waiver_variable.readers(self, self._variables)(self._host)
+        options_of_drain = self._drain_options()
         self._agent("checkpoints", paths=self._request["checkpoints"])
+        return options_of_drain
+
+    def _end_drain(self) -> dict[str, Any]:
+        self._agent("checkpoints", paths=[])
+        return self._drain_options()
+
+    def _drain_options(self) -> dict[str, Any]:
+        reader = waiver_variable.readers(self, self._variables)(self._host)
         return {
             "node": self._node(self._host),
             "gate": options.gate(reader, options.search_path())._asdict(),
             **options.of_drain(reader),
         }
-
-    def _end_drain(self) -> None:
-        self._agent("checkpoints", paths=[])
 
     def _uncordon(self) -> None:
         self._agent("uncordon", nodes=[*map(self._node, self._request["drained"])])
