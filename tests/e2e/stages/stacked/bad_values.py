@@ -39,8 +39,11 @@ def bad_containerd_setting(cluster):
 
 
 def bad_etcd_setting(cluster):
-    """The member is healthy, but rejects most writes."""
-    rolled_back(cluster, {"etcd_max_request_bytes": "1536"}, "request is too large", hosts=ALL)
+    """The member is healthy, but rejects most writes.
+
+    The API server retries a write that is too large, and may report the retry's error instead of etcd's.
+    """
+    rolled_back(cluster, {"etcd_max_request_bytes": "1536"}, "workload_not_created", hosts=ALL)
 
 
 def bad_scheduler_setting(cluster):
