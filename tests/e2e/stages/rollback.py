@@ -19,7 +19,7 @@ AUDIT_POLICY = {
     "kube_kubeadm_apiserver_extra_args": {"audit-policy-file": "/etc/audit/policy.yaml"}
 }
 # The low threshold keeps its default of 80.
-IMAGE_GC = {"kubelet_config_extra_args": {"imageGCHighThresholdPercent": 70}}
+IMAGE_GC = {"kubelet_image_gc_high_threshold": 70}
 CHECKPOINT = "sudo cat /var/lib/kubelet/cpu_manager_state"
 COPIES = "/var/lib/kubelet/k8n-rollback"
 
