@@ -27,7 +27,7 @@ import _measured
 import _place
 from _cluster import ADOPT, APPLY, DEPLOY, PLAN, LabCluster, well
 from _kubernetes import assert_ready
-from stages.rollback import AUDIT_POLICY, IMAGE_GC
+from stages.rollback import AUDIT_POLICY, ONE_LOG_FILE
 
 ADDRESSES = [f"10.123.1.{last}" for last in range(11, 16)]
 # The initial cluster. The other two addresses join later as workers.
@@ -146,7 +146,7 @@ OPERATIONS = (
     ("one control plane setting", control_plane_setting, 0.4),
     ("a failed control plane setting", partial(failed_setting, "control plane", AUDIT_POLICY), 1.2),
     ("one kubelet setting", kubelet_setting, 0.9),
-    ("a failed kubelet setting", partial(failed_setting, "kubelet", IMAGE_GC), 1.2),
+    ("a failed kubelet setting", partial(failed_setting, "kubelet", ONE_LOG_FILE), 1.2),
     ("planning", planning, 2),
     ("one more worker", worker, 0.6),
 )

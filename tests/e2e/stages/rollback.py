@@ -18,8 +18,8 @@ from .settings import state
 AUDIT_POLICY = {
     "kube_kubeadm_apiserver_extra_args": {"audit-policy-file": "/etc/audit/policy.yaml"}
 }
-# The low threshold keeps its default of 80.
-IMAGE_GC = {"kubelet_image_gc_high_threshold": 70}
+# The kubelet needs at least two log files, which preflight does not know.
+ONE_LOG_FILE = {"kubelet_logfiles_max_nr": 1}
 CHECKPOINT = "sudo cat /var/lib/kubelet/cpu_manager_state"
 COPIES = "/var/lib/kubelet/k8n-rollback"
 
@@ -82,18 +82,18 @@ def bad_api_server_setting(cluster):
 def kept_for_debugging(cluster):
     """The failed state stays and survives a reboot. Removing the setting then plans the rollback."""
     before = configuration(cluster)
-    cluster.set_variables(**IMAGE_GC)
+    cluster.set_variables(**ONE_LOG_FILE)
     assert steps(cluster)
     ran = cluster.run(*APPLY, "-e", "k8n_rollback=false")
     assert ran.code == 2
-    assert "imageGCLowThresholdPercent" in last_screen(ran), ran.output[-5000:]
+    assert "containerLogMaxFiles" in last_screen(ran), ran.output[-5000:]
     (host,) = changed_hosts(ran)
     assert cluster.said(
-        host, "sudo grep 'HighThresholdPercent: 70' /etc/kubernetes/kubelet-config.yaml"
+        host, "sudo grep 'containerLogMaxFiles: 1' /etc/kubernetes/kubelet-config.yaml"
     )
     cluster.off(host)
     cluster.on(host)
-    cluster.set_variables(**dict.fromkeys(IMAGE_GC))
+    cluster.set_variables(**dict.fromkeys(ONE_LOG_FILE))
     (line,) = (
         each.line for each in printed(last_screen(ran)) if each.purpose == "To plan the rollback"
     )
