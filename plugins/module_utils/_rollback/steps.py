@@ -27,7 +27,7 @@ def _save(host: Host, store: Store, request: Request) -> dict[str, Any]:
     running = exits.running_containers(host)
     failing = {each.name for each in exits.current(host, 0)} - running
     store.save(request["patterns"], request["sysctls"], active=active, failing=sorted(failing))
-    if request["is_control_plane"] and not objects.api_error(host):
+    if request["with_objects"] and not objects.api_error(host):
         objects.save(host, store, request["objects"], request["node_keys"])
     return {"has_objects": objects.is_saved(store)}
 

@@ -82,7 +82,7 @@ class ActionModule(ControllerAction):
     def _save(self) -> None:
         wanted = child.read(self._request["reports"])["to_save"][""]
         is_server = self._host in self._view.control_plane
-        self._report("save", self._agent("save", **wanted, is_control_plane=is_server))
+        self._report("save", self._agent("save", **wanted, with_objects=is_server))
 
     def _watch(self) -> None:
         # In the foreground, so that an error fails the task.
