@@ -312,6 +312,12 @@ def test_kubeconfig_is_saved_locally_if_k8n_fetch_kubeconfig_is_true(cluster: Pa
     assert stat.S_IMODE(kubeconfig.stat().st_mode) == 0o600
     wanted = yaml.safe_load(ADMIN_CONF.replace("127.0.0.1", HOSTS["ver1"]))
     del wanted["preferences"]
+    # Each API server also gets a context of its own.
+    (server,), (context,) = wanted["clusters"], wanted["contexts"]
+    own = {**context["context"], "cluster": "cluster.local-ver1"}
+    direct = {**server["cluster"], "tls-server-name": "kubernetes"}
+    wanted["clusters"].append({"name": own["cluster"], "cluster": direct})
+    wanted["contexts"].append({"name": "kubernetes-admin@cluster.local-ver1", "context": own})
     assert yaml.safe_load(kubeconfig.read_text()) == wanted
 
 
