@@ -4,10 +4,13 @@
 - name: Check the command line before any host is contacted
   ansible.builtin.import_playbook: k8n.cluster.check_kubespray
 
+- name: Configure SSH access to the hosts
+  ansible.builtin.import_playbook: __internal/bastion.yml
+
 # Lock before planning, because another run could invalidate the plan. If no host can be reached for the lock, continue
 # without it, so that the planning can diagnose the hosts.
 - name: Lock the cluster if it is reachable
-  ansible.builtin.import_playbook: k8n.cluster.lock
+  ansible.builtin.import_playbook: __internal/lock.yml
   vars:
     _k8n_lock_required: false
 
@@ -18,7 +21,9 @@
     k8n_apply: true
 
 - name: Require the cluster lock
-  ansible.builtin.import_playbook: k8n.cluster.lock
+  ansible.builtin.import_playbook: __internal/lock.yml
+  vars:
+    _k8n_lock_retry: true
 
 # This play targets the same hosts as the planning play in plan.yml, so each of them has the registered plan. With
 # localhost included, a failure here leaves no host to run the later plays.

@@ -7,7 +7,7 @@
     _k8n_read_only: true
 
 - name: Configure SSH access to the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+  ansible.builtin.import_playbook: __internal/bastion.yml
 
 # A host that cannot be inspected does not stop the play. The checks that need its facts are reported as unknown, never
 # as passed.

@@ -18,8 +18,10 @@
   tags: [always]
   vars:
     _k8n_read_only: false
+    _k8n_converge: false
   tasks:
     - name: Check that Kubespray can run and the waivers are valid
       k8n.cluster.kubespray_check:
         read_only: "{{ _k8n_read_only }}"
+        adds_become: "{{ _k8n_converge }}"
       run_once: true

@@ -7,10 +7,15 @@
   ansible.builtin.import_playbook: >-
     {{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.check_kubespray' }}
 
+# Ansible prints a banner even for a play without hosts. So import the plays in __internal, instead of the playbooks of
+# the same names, which each begin by creating the groups and checking the inventory.
+- name: Configure SSH access to the hosts
+  ansible.builtin.import_playbook: __internal/bastion.yml
+
 # Lock before preflight, whose network test binds ports that a concurrent run may need. If no host can be reached for
 # the lock, continue without it, so that preflight can diagnose the hosts.
 - name: Lock the cluster if it is reachable
-  ansible.builtin.import_playbook: k8n.cluster.lock
+  ansible.builtin.import_playbook: __internal/lock.yml
   tags: [always]
   vars:
     _k8n_lock_required: false
@@ -19,14 +24,16 @@
   ansible.builtin.import_playbook: k8n.cluster.preflight_before_prepare
 
 - name: Require the cluster lock
-  ansible.builtin.import_playbook: k8n.cluster.lock
+  ansible.builtin.import_playbook: __internal/lock.yml
   tags: [always]
+  vars:
+    _k8n_lock_retry: true
 
 - name: Prepare the hosts
-  ansible.builtin.import_playbook: k8n.cluster.prepare
+  ansible.builtin.import_playbook: __internal/prepare.yml
 
 - name: Check the hosts again after prepare
-  ansible.builtin.import_playbook: k8n.cluster.preflight
+  ansible.builtin.import_playbook: __internal/preflight.yml
 
 - name: Kubespray installs the cluster
   ansible.builtin.import_playbook: k8n.cluster.kubespray

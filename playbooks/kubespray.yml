@@ -255,7 +255,8 @@
 - name: Provide the files that sign etcd certificates
   hosts: >-
     {{ 'etcd:kube_control_plane:kube_node'
-       if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] else 'all:!all' }}
+       if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] and ansible_limit is defined
+       else 'all:!all' }}
   gather_facts: false
   become: true
   # Ignore failures: if Kubespray needs one of these files and it is missing, Kubespray reports that.

@@ -7,7 +7,7 @@
     _k8n_read_only: true
 
 - name: Configure SSH access to the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+  ansible.builtin.import_playbook: __internal/bastion.yml
 
 - name: Collect the cluster state from the hosts
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
@@ -49,6 +49,7 @@
     # True if apply imports this playbook. The default is a play variable rather than a default() filter, because a play
     # variable outranks any fact of the same name that an untrusted host returns.
     k8n_apply: false
+    _k8n_converge: false
     _k8n_cluster: >-
       {{ query('ansible.builtin.inventory_hostnames', 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr') }}
     _k8n_asked: >-
@@ -141,6 +142,7 @@
         started: "{{ _k8n_wanted.started | default('') }}"
         thresholds: "{{ (_k8n_wanted.run | default({})).thresholds | default({}) }}"
         apply: "{{ k8n_apply | bool }}"
+        converge: "{{ _k8n_converge }}"
       run_once: true
       any_errors_fatal: true
       register: __k8n_plan

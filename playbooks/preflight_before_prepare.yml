@@ -16,7 +16,7 @@
       ansible.builtin.import_tasks: tasks/inventory.yml
 
 - name: Configure SSH access to the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+  ansible.builtin.import_playbook: __internal/bastion.yml
 
 # Like preflight, except that problems which prepare fixes do not block.
 - name: Run the preflight checks before prepare

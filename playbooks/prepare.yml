@@ -19,15 +19,7 @@
       run_once: true
 
 - name: Configure SSH access to the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+  ansible.builtin.import_playbook: __internal/bastion.yml
 
-# Facts are not gathered: that needs Python and, with become, a sudo that responds in time.
 - name: Prepare the hosts
-  hosts: >-
-    {{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr')
-       if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
-  gather_facts: false
-  tasks:
-    - name: Run the prepare role
-      ansible.builtin.import_role:
-        name: k8n.cluster.prepare
+  ansible.builtin.import_playbook: __internal/prepare.yml

@@ -16,6 +16,7 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any, ClassVar
 
 from ansible import constants as C
+from ansible import context
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.errors import UnsupportedError
@@ -27,9 +28,10 @@ from ansible_collections.k8n.cluster.plugins.module_utils._sudo_check import jud
 
 from ._ansible import without_facts
 from ._checks.host import measured
-from ._checks.outcome import outcome, pasteable
+from ._checks.outcome import for_display, outcome, pasteable
 from ._controller_action import say
 from ._progress import journal
+from ._progress.report import has_rescue
 from ._ssh import latency as _latency
 from ._ssh.become import Secret, knows_wrapped_prompt, sudo_settings
 from ._ssh.connection import ShellError, measure, through_channel, timeouts_of
@@ -119,7 +121,14 @@ class CheckAction(ActionBase):
             fixes := pasteable(self.host_name(variables), problems, self._is_new)
         ):
             say(fixes)
-        return result
+        return for_display(result) if result.get("failed") and self._is_only_displayed() else result
+
+    def _is_only_displayed(self) -> bool:
+        """Return whether the result goes only to the default callback's screen, and no later task can read it."""
+        return not (self._task.register or has_rescue(self._task) or self._display.verbosity) and (
+            C.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default")
+            and "start_at_task" in context.CLIARGS  # Not an ad hoc command.
+        )
 
     def _is_new(self, fix: str) -> bool:
         """Return whether this host is the first of the task to print `fix`."""

@@ -11,6 +11,7 @@ import shutil
 import subprocess
 import sys
 
+import _example
 import pytest
 from _cluster import ADOPT, ROOT, LabCluster, assert_hosts, well
 from _drill import change
@@ -62,6 +63,18 @@ def test_demo_output_ends_with_the_node_list_and_the_path_of_a_mode_0600_kubecon
     kubeconfig = demo.WORK / "artifacts" / "admin.conf"
     assert f"export KUBECONFIG={kubeconfig}" in result
     assert kubeconfig.stat().st_mode & 0o777 == 0o600
+
+
+def test_example_repository_reports_no_change_on_this_cluster(cluster, tmp_path):
+    example = _example.install(tmp_path)
+    inventory = example / "inventory"
+    for name in ("group_vars", "credentials", ".k8n"):
+        shutil.copytree(demo.WORK / name, inventory / name, dirs_exist_ok=True)
+    shutil.copy(demo.WORK / "cluster.k8n.yml", inventory)
+    (inventory / "group_vars/k8s_cluster/settings.yml").unlink()
+    output = _example.site(example, "--limit", "k8s_cluster")
+    assert "RESULT: no_changes" in output
+    assert _example.recap(output) == dict.fromkeys(cluster.hosts, 0)
 
 
 def test_restoring_the_latest_snapshot_returns_to_the_state_after_the_last_apply(cluster):

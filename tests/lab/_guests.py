@@ -77,10 +77,12 @@ kubeadm_ignore_preflight_errors: [SystemVerification]
 
 def podman(*argv: object, stdin: str | None = None, check: bool = True) -> str:
     """Run podman with the configuration that this machine needs, and return its stdout."""
-    env = dict(os.environ)
-    if _cgroup_v1():
-        env["CONTAINERS_CONF"] = str(_cgroup_v1_conf())
+    env = {**os.environ, **podman_environment()}
     return run("podman", *argv, stdin=stdin, check=check, env=env).stdout.strip()
+
+
+def podman_environment() -> dict[str, str]:
+    return {"CONTAINERS_CONF": str(_cgroup_v1_conf())} if _cgroup_v1() else {}
 
 
 def build(name: str, folder: Path, *options: str) -> None:

@@ -43,6 +43,20 @@ def pasteable(
     return "\n".join(filter(is_new, fixes))
 
 
+def _brief(problem: Problem) -> str:
+    """Return a problem's message and fix, or a reference to the fix if pasteable() prints it."""
+    if "commands" in problem:
+        return f"{problem['message']} See the fix for {problem['id']} above."
+    return f"{problem['message']} Fix: {problem['fix']}"
+
+
+def for_display(result: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a failed result without its copies of the fixes, which the default callback would print for each host."""
+    blocking = [each for each in result["problems"] if each["severity"] == "block"]
+    kept = {key: value for key, value in result.items() if key not in ("fix", "problems")}
+    return {**kept, "msg": " ".join(map(_brief, blocking))}
+
+
 def outcome(
     host: str, values: Mapping[str, Any], problems: list[Problem], fail: bool
 ) -> dict[str, Any]:
@@ -61,12 +75,7 @@ def outcome(
         return result
     warnings = [
         # Prefix the host name: Ansible does not add it, and prints identical warnings only once.
-        f"{host}: {problem['message']} "
-        + (
-            f"See the fix for {problem['id']} above."
-            if "commands" in problem
-            else f"Fix: {problem['fix']}"
-        )
+        f"{host}: {_brief(problem)}"
         for problem in problems
         if problem["severity"] != "block"
     ]

@@ -39,7 +39,7 @@ _ROLES = {"k8n_control_plane": roles.CONTROL_PLANE, "k8n_etcd": roles.ETCD}
 _JUMP_HOST, _SNAPSHOT = "k8n_jump_host", "k8n_snapshot"
 # The playbooks for which k8n_snapshot is an error. They ignore it, but a user who passes it may expect them to restore
 # that snapshot, or to take one first.
-_REPLACE_DATA = ("apply", "deploy", "kubespray", "reset")
+_REPLACE_DATA = ("apply", "converge", "deploy", "kubespray", "reset")
 
 
 class _Mismatch(NamedTuple):

@@ -48,7 +48,11 @@ def take(parent: Parent, options: Options, operation: str, rotate: bool) -> bool
     A failure is only a warning, because the cluster has already been changed and verified.
     """
     call = runs.caller(
-        parent, f"k8n.cluster.{operation}", options.inventory_dir, ("tags", "skip_tags"), False
+        parent,
+        f"k8n.cluster.{operation}",
+        options.inventory_dir,
+        ("tags", "skip_tags", "subset"),
+        False,
     )
     keep_all = [] if rotate else extra_vars(**{KEPT: 0})
     copied = options.last_copy

@@ -62,7 +62,8 @@ def steps(
     result = {"changed": bool(plan.steps), "steps": [step.title for step in plan.steps]}
     if check_mode or not plan.steps:
         return {**result, "rc": 0}
-    child = caller(parent, "k8n.cluster.apply", directory)
+    # A plan is refused unless --limit includes all cluster hosts, and the steps have limits of their own.
+    child = caller(parent, "k8n.cluster.apply", directory, without=("subset",))
     messages = []
 
     def call(arguments: Sequence[str]) -> int:

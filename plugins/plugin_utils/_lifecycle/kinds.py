@@ -18,6 +18,7 @@ from .steps import (
     add,
     first,
     forget,
+    install,
     join,
     leave,
     remove,
@@ -35,6 +36,7 @@ from .steps import (
 # evicted pods can be rescheduled. Settings come last, because an earlier step's full Kubespray run may already apply
 # them.
 KINDS: list[type[Step]] = [
+    install.Install,
     rollback.Rollback,
     restore.Restore,
     rejoin.Rejoin,

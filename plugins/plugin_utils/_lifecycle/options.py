@@ -21,6 +21,7 @@ from .._text.outside import is_word, show
 
 CONFIRM, REPAIR, ACCEPT_BUDGETS = "k8n_confirm", "k8n_repair", "k8n_accept_budgets"
 FULL_RUN, DEAD, ROLLBACK = "k8n_full_run", "k8n_accept_dead", "k8n_rollback"
+AUTO_APPROVE = "k8n_auto_approve"
 
 
 class Options(NamedTuple):

@@ -10,7 +10,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -20,7 +20,7 @@ from ansible.utils.vars import load_extra_vars
 from .._ansible.refused import RefusedError
 from .._checks import levels
 from .._checks.deployed import gather, situation
-from .._inventory import groups, roles
+from .._inventory import deployed, groups, roles
 from .._kubespray import collection
 from .._kubespray.settings import recorded
 from .._kubespray.settings.chosen import Chosen
@@ -61,6 +61,15 @@ class RunView:
         hosts = self.control_plane or self.hosts
         found = self.hostvars[hosts[0]].get("inventory_dir") if hosts else None
         return Path(str(found)) if found else None
+
+    def excluded(self, left_out: Collection[str]) -> list[str]:
+        """Return the hosts of `left_out` that are in the cluster, or have yet to be removed from it.
+
+        Raises StateError.
+        """
+        record = deployed.STATE.read(self.directory) if self.directory and left_out else None
+        recorded_hosts = [each.name for each in record.hosts] if record else []
+        return [host for host in dict.fromkeys([*self.hosts, *recorded_hosts]) if host in left_out]
 
     @property
     def confirmed(self) -> Sequence[str]:

@@ -63,6 +63,8 @@ class Step(ABC):
     changes_etcd_members: ClassVar[bool] = False
     # Whether the step resets hosts, which the user must confirm with the cluster name.
     resets_hosts: ClassVar[bool] = False
+    # Whether the step can discard data without a confirmation of its own. k8n_auto_approve does not cover it.
+    needs_review: ClassVar[bool] = False
     # Whether the executor runs it as a Trial: saved first, in waves, and rolled back after a failure.
     is_protected: ClassVar[bool] = False
     needs_ready_hosts: ClassVar[bool] = True

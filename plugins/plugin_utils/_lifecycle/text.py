@@ -63,7 +63,7 @@ def lines(
     if not_in_effect:
         yield "\nSettings that are not in effect:"
         yield from (line for name, each in not_in_effect.items() for line in each.lines(name))
-    if plan.steps:
+    if plan.steps and plan.etcd:
         moves = any(step.changes_etcd_members for step in plan.steps)
         yield f"\netcd: {plan.etcd}{'' if moves else ' No step changes its members.'}"
     if not compared:

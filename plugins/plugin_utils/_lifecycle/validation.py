@@ -102,7 +102,7 @@ def _readers(
     yield partial(options.read, {name: given[name] for name in given if name in extra}, given)
     store = snapshots.Options({}, {"localhost": given})
     yield from (partial(getattr, store, attribute) for attribute in _SNAPSHOTS)
-    if playbook == "apply":
+    if playbook in ("apply", "converge"):
         yield partial(gate, given.get, search_path())
 
 

@@ -53,21 +53,17 @@ class SettingsDiff(NamedTuple):
 
 
 class View(LiveView):
-    """The input of a plan, built from the arguments of cluster_plan. Raises RefusedError and StateError.
-
-    `limited` is true if the run has --limit.
-    """
+    """The input of a plan, built from the arguments of cluster_plan. Raises RefusedError and StateError."""
 
     def __init__(
-        self, action: Any, task_vars: Mapping[str, Any], arguments: Mapping[str, Any], limited: bool
+        self, action: Any, task_vars: Mapping[str, Any], arguments: Mapping[str, Any]
     ) -> None:
         super().__init__(action, task_vars, arguments)
-        left_out = [host for host in self.cluster.hosts if host in arguments["left_out"]]
-        # apply refuses every --limit, even one with all hosts, because its steps run in a play on localhost, which the
-        # limit would exclude.
-        if left_out or (arguments["apply"] and limited):
-            without = f", but --limit excludes {some(left_out)}" if left_out else ""
-            raise RefusedError("", f"A plan covers the whole cluster{without}. Remove --limit.")
+        if left_out := self.excluded(arguments["left_out"]):
+            raise RefusedError(
+                "",
+                f"A plan covers the whole cluster, but --limit excludes {some(left_out)}. Remove --limit.",
+            )
 
         # The state files.
         self.folder = self.directory or Path()

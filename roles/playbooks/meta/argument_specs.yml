@@ -350,7 +350,7 @@ argument_specs:
       - "Example: C(ansible-playbook k8n.cluster.apply -b)"
       - "Common options: C(k8n_confirm), C(k8n_reset)."
       - See C(docs/nodes.md).
-    options:
+    options: &apply
       <<:
         - *plan
         - *adopt
@@ -376,6 +376,19 @@ argument_specs:
           k8n_batch_runners:
             description: Commands that start C(ansible-runner worker) on other machines; for C(apply), only with C(-e).
             type: raw
+
+  converge:
+    short_description: Install a missing cluster, or plan and apply the differences
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.converge -e k8n_auto_approve=true)"
+      - "Common options: C(k8n_fetch_kubeconfig), C(k8n_reset)."
+      - See C(docs/existing-repository.md).
+    options:
+      <<: [*apply, *deploy]
+      k8n_auto_approve:
+        description: Apply the plan without a saved plan or a prompt, unless a step can lose data.
+        type: bool
+        default: false
 
   maintain:
     short_description: Drain, update, reboot and verify hosts in turn

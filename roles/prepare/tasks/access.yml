@@ -10,7 +10,7 @@
   when: __prepare_host.python | length > 0 or not ansible_check_mode
   block:
     - name: Add the host's own entry to /etc/hosts
-      ansible.builtin.include_tasks: hosts_line.yml
+      ansible.builtin.import_tasks: hosts_line.yml
       when: prepare_hosts_line | bool
 
     # Do this before other tasks that need sudo, which stays slow until the hostname matches the entry in /etc/hosts.

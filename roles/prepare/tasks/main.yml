@@ -32,10 +32,10 @@
     ansible_local_become_success_timeout: "{{ __prepare_timeout }}"
   block:
     - name: Inspect the host
-      ansible.builtin.include_tasks: probe.yml
+      ansible.builtin.import_tasks: probe.yml
 
     - name: Validate the role's settings for this host
-      ansible.builtin.include_tasks: refuse.yml
+      ansible.builtin.import_tasks: refuse.yml
 
     - name: Set up Python, the hostname and sudo
       ansible.builtin.include_tasks: "via_{{ _prepare_via }}.yml"

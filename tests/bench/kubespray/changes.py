@@ -98,6 +98,14 @@ def first_deployment(bench: Bench) -> tuple[float, float]:
     return ours, baseline
 
 
+def unchanged(bench: Bench) -> tuple[float, float]:
+    ours = timed(bench, "ansible-playbook", "k8n.cluster.converge")
+    assert "nothing changed" in bench.cluster.outputs[-1]
+    baseline = bench.run("b", ["-b", PLAYBOOK]).wall
+    well(bench.cluster.run(*ADOPT))
+    return ours, baseline
+
+
 def kubelet_setting(bench: Bench) -> tuple[float, float]:
     settings = bench.cluster.directory / "group_vars" / "k8s_cluster" / "zz-bench.yml"
     settings.write_text("kubelet_max_pods: 99\n", encoding="utf-8")
@@ -143,6 +151,7 @@ def assert_max_pods(cluster: LabCluster, count: int) -> None:
 # the previous one leaves.
 OPERATIONS = (
     ("first deployment", first_deployment, 0.65),
+    ("an unchanged cluster", unchanged, 0.15),
     ("one control plane setting", control_plane_setting, 0.4),
     ("a failed control plane setting", partial(failed_setting, "control plane", AUDIT_POLICY), 1.2),
     ("one kubelet setting", kubelet_setting, 0.9),

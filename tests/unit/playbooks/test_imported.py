@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run each public playbook with --limit, --tags and --skip-tags, imported between plays for web servers, and alone.
+"""Run each public playbook with Ansible's common options, imported between plays for web servers, and alone.
 
 The hosts are mocks: ssh is a stub that records its arguments and fails. Kubespray is a stub too.
 `make test` runs a few rows of the table. `make test-all` sets K8N_ALL_WAYS=1, which runs all of them.
@@ -13,10 +13,12 @@ from __future__ import annotations
 import json
 import os
 import re
+import shutil
 from pathlib import Path
 
 import pytest
 import yaml
+from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 PLAYBOOKS = isolated_ansible.CHECKOUT / "playbooks"
@@ -34,7 +36,7 @@ WAYS = {
     "skip-tags": ("--skip-tags", "k8s"),
 }
 # The playbooks that refuse a --limit without a cluster host if they are the command.
-REFUSING = ("apply", "audit", "deploy", "kubespray", "plan", "reset", "restore")
+REFUSING = ("apply", "audit", "converge", "deploy", "kubespray", "plan", "reset", "restore")
 KUBESPRAY_PLAYS = """\
 - {hosts: all, gather_facts: false, tags: always, tasks: [{name: Kubespray's first task, debug: {}}]}
 - {hosts: kube_node, gather_facts: false, tasks: [{name: Kubespray's proxy, debug: {}, tags: nginx}]}
@@ -186,7 +188,70 @@ def test_limit_to_k8n_hosts_selects_the_import(folder: Path) -> None:
     assert "Validate the inventory and the host selection" in run.tasks, run.output
 
 
-@pytest.mark.parametrize("playbook", PUBLIC)
+def with_vaults(folder: Path) -> list[str]:
+    """Add a second inventory, a variable file and an inline value, each in its own vault. Return the options."""
+
+    def encrypted(text: str, name: str) -> str:
+        return VaultLib().encrypt(text, VaultSecret(name.encode()), name).decode()
+
+    inline = encrypted("2244", "inline").replace("\n", "\n  ")
+    for name, text in {
+        "second.yml": encrypted("db: {hosts: {db1: }}", "inventory"),
+        "group_vars/all/vault.yml": encrypted("ansible_user: vaulted", "file"),
+        "group_vars/all/inline.yml": f"ansible_port: !vault |\n  {inline}",
+        "password": "file",
+        "keys-client": '#!/bin/sh\necho "$2"\n',
+    }.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+    (folder / "keys-client").chmod(0o700)
+    return [
+        "-i", "second.yml", "--vault-password-file", "password",
+        "--vault-id", "inline@keys-client", "--vault-id", "inventory@keys-client",
+    ]  # fmt: skip
+
+
+def contents(folder: Path) -> dict[Path, bytes]:
+    """Return the files in the directory, except the logs of the ssh stub and Ansible's own files in HOME."""
+    files = (path for path in folder.rglob("*") if path.is_file() and path.name != "ssh.calls")
+    return {path: path.read_bytes() for path in files if folder / "home" not in path.parents}
+
+
+@pytest.mark.parametrize("mode", ["normal", "check"])
+@pytest.mark.parametrize(
+    ("playbook", "is_imported", "is_deployed"),
+    [
+        row(playbook, is_imported, is_deployed, often=playbook == "converge" and is_imported)
+        for playbook in PUBLIC
+        for is_imported in (True, False)
+        for is_deployed in (True, False)
+    ],
+)
+def test_vaults_and_several_inventories_work_and_other_hosts_are_left_alone(
+    folder: Path, playbook: str, is_imported: bool, is_deployed: bool, mode: str
+) -> None:
+    if is_deployed:
+        state = isolated_ansible.CHECKOUT / "tests/unit/released/directory-0.3.0/state"
+        shutil.copytree(state, folder / ".k8n")
+    options = [*with_vaults(folder), *(["--check", "--diff"] if mode == "check" else [])]
+    # Without this, controller would clone Kubespray from GitHub.
+    options += ["-b", "-e", f"k8n_kubespray_source={folder}/none"]
+    command = site(folder, playbook) if is_imported else f"k8n.cluster.{playbook}"
+    before = contents(folder)
+    run = Run(folder, command, *options)
+    # The hosts are unreachable, so most playbooks stop with an error of their own.
+    assert "PLAY RECAP" in run.output, run.output
+    assert not re.search("(?i)decrypt|traceback|unexpected|is undefined", run.output), run.output
+    calls = (folder / "ssh.calls").read_text() if (folder / "ssh.calls").exists() else ""
+    for call in (each for each in calls.splitlines() if re.search(r" (n1|web1|db1) ", each)):
+        assert " n1 " in call and "vaulted" in call and "2244" in call
+    if mode == "check":
+        assert contents(folder) == before
+
+
+@pytest.mark.parametrize(
+    "playbook", [*PUBLIC, *(f"__internal/{name}" for name in ("bastion", "preflight"))]
+)
 def test_every_play_with_the_tag_always_has_the_condition(playbook: str) -> None:
     for play in yaml.safe_load((PLAYBOOKS / f"{playbook}.yml").read_text()):
         if "hosts" in play and "always" in play.get("tags", ()):

@@ -66,11 +66,12 @@ def test_deploy_runs_preflight_before_and_after_prepare_and_verifies_last() -> N
         "{{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.check_kubespray' }}"
     )
     assert rest == [
-        "k8n.cluster.lock",
+        "__internal/bastion.yml",
+        "__internal/lock.yml",
         "k8n.cluster.preflight_before_prepare",
-        "k8n.cluster.lock",
-        "k8n.cluster.prepare",
-        "k8n.cluster.preflight",
+        "__internal/lock.yml",
+        "__internal/prepare.yml",
+        "__internal/preflight.yml",
         "k8n.cluster.kubespray",
         "k8n.cluster.activate",
         "k8n.cluster.verify",
@@ -84,7 +85,11 @@ def test_deploy_runs_preflight_before_and_after_prepare_and_verifies_last() -> N
 @pytest.mark.parametrize("name", ["deploy", "apply", "reset", "renew", "etcd_restore"])
 def test_playbooks_that_change_the_cluster_require_the_lock_and_release_it(name: str) -> None:
     found = zip(imports(name), entries(name), strict=True)
-    assert any(each == "k8n.cluster.lock" and "vars" not in entry for each, entry in found)
+    assert any(
+        each in ("k8n.cluster.lock", "__internal/lock.yml")
+        and "_k8n_lock_required" not in entry.get("vars", {})
+        for each, entry in found
+    )
     assert imports(name)[-1] == "k8n.cluster.unlock"
 
 
@@ -101,15 +106,15 @@ def test_kubespray_playbook_runs_the_audit_first_and_takes_ignore_assert_errors_
 
 def test_only_the_preflight_before_prepare_tolerates_problems_that_prepare_will_fix() -> None:
     """The lenient playbook is recognized by its play variable, which tells the report what prepare will fix."""
-    both = ("preflight", "preflight_before_prepare")
+    both = ("__internal/preflight", "preflight_before_prepare")
     lenient = [name for name in both if any(entry.get("vars") for entry in entries(name))]
     assert lenient == ["preflight_before_prepare"]
     for name in both:
-        _groups, _inventory, reach, play = entries(name)
-        assert reach["ansible.builtin.import_playbook"] == "k8n.cluster.reach"
+        assert imports(name.removeprefix("__internal/"))[2] == "__internal/bastion.yml"
+        play = entries(name)[-1]
         assert play["hosts"].split() == if_selected(f"k8n_hosts | default('{CLUSTER}')").split()
         parts = [task.get("ansible.builtin.import_tasks") for task in play["tasks"]]
-        assert parts[0] == "tasks/look.yml" and parts[-1] == "tasks/report.yml"
+        assert parts[0].endswith("tasks/look.yml") and parts[-1].endswith("tasks/report.yml")
 
 
 @pytest.mark.parametrize("name", ["preflight", "preflight_before_prepare", "prepare", "renew"])
@@ -194,7 +199,7 @@ def test_probe_results_are_passed_to_the_checks_and_the_report() -> None:
 @pytest.mark.parametrize(
     ("playbook", "probes", "fixed"),
     [
-        ("preflight", "__k8n_probe", {}),
+        ("__internal/preflight", "__k8n_probe", {}),
         # None is expected here, because this playbook sets _k8n_fixed_by_prepare for the whole play instead of on the
         # import.
         ("preflight_before_prepare", "__k8n_probe", None),
@@ -207,7 +212,7 @@ def test_every_import_of_the_report_tasks_sets_their_input_variables_explicitly(
     """If an import left one of these variables unset, a host could supply it as a fact."""
     report = "tasks/report.yml"
     [told] = [
-        task["vars"] for task in tasks(playbook) if task.get("ansible.builtin.import_tasks") == report
+        task["vars"] for task in tasks(playbook) if task.get("ansible.builtin.import_tasks", "").endswith(report)
     ]  # fmt: skip
     assert (told["_k8n_probes"], told.get("_k8n_fixed_by_prepare")) == (probes, fixed)
 
@@ -278,7 +283,7 @@ def test_adopt_runs_verify_without_comparing_against_the_existing_state_files() 
 
 
 def test_apply_runs_its_steps_only_if_the_plan_task_approved_them() -> None:
-    _check, _lock, plan, _required, steps, _unlock = entries("apply")
+    _check, _bastion, _lock, plan, _required, steps, _unlock = entries("apply")
     assert plan["ansible.builtin.import_playbook"] == "k8n.cluster.plan"
     assert plan["vars"] == {"k8n_apply": True}
     assert arguments("plan", "cluster_plan")["apply"] == "{{ k8n_apply | bool }}"

@@ -40,8 +40,10 @@ class ActionModule(ControllerAction):
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         options = Options(task_vars["groups"], task_vars["hostvars"])
         # Take no snapshot if another playbook of this collection started this run (it sets the environment variable
-        # INHERITED), because that playbook takes one when it ends. A run with --limit takes none either.
-        is_part = INHERITED in os.environ or context.CLIARGS.get("subset")
+        # INHERITED), because that playbook takes one when it ends. A run with --limit takes none either,
+        # unless it has applied a plan, which covers all hosts.
+        has_applied = arguments["force"] and arguments["operation"] == "apply"
+        is_part = INHERITED in os.environ or (context.CLIARGS.get("subset") and not has_applied)
         if is_part or self._task.check_mode or not (options.inventory_dir / deployed.FILE).exists():
             return {"taken": False}
         first = task_vars["groups"][roles.CONTROL_PLANE][0]

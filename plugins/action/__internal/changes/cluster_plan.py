@@ -8,17 +8,27 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible import context
 from ansible.utils.display import Display
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit.waiver_variable import (
+    readers,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     say,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import is_imported
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.options import (
+    AUTO_APPROVE,
+    flag,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.planning.proposal import (
     propose,
+    propose_first,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.planning.review import Review
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.view import View
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
 display = Display()
 
@@ -42,11 +52,24 @@ class ActionModule(ControllerAction):
         "started": {"type": "str", "default": ""},
         "thresholds": {"type": "dict", "default": {}},
         "apply": {"type": "bool", "default": False},
+        "converge": {"type": "bool", "default": False},
     }
     results = ("settings", "differences", "expected")
     results_of_hosts = ("states", "observed", "apis", "runtimes")
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        limited = bool(context.CLIARGS.get("subset"))
-        view = View(self, task_vars, arguments, limited)
-        return Review(arguments, self._task.check_mode, display, say).decide(propose(view))
+        converges = arguments["converge"]
+        # A --limit in the user's playbook is usually meant for its other plays, which a refusal would stop.
+        may_skip = converges and is_imported("k8n.cluster.converge")
+        if may_skip and (left_out := RunView(self, task_vars).excluded(arguments["left_out"])):
+            display.warning(
+                f"The cluster was not compared or changed, because --limit excludes {some(left_out)}. "
+                "A plan covers the whole cluster."
+            )
+            return {"go": False}
+        view = View(self, task_vars, arguments)
+        given = readers(self, task_vars)(view.hosts[0])(AUTO_APPROVE) if converges else None
+        auto_approve = given is not None and flag({AUTO_APPROVE: given}, AUTO_APPROVE)
+        proposal = propose_first(view) if converges and view.record is None else propose(view)
+        review = Review(arguments, self._task.check_mode, display, say, auto_approve)
+        return review.decide(proposal)

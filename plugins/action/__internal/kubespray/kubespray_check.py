@@ -39,7 +39,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import cou
 class ActionModule(ControllerAction):
     """Action plugin whose logic is in plugin_utils/_kubespray/collection."""
 
-    spec: ClassVar = {"read_only": {"type": "bool", "default": False}}
+    spec: ClassVar = {
+        "read_only": {"type": "bool", "default": False},
+        "adds_become": {"type": "bool", "default": False},
+    }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         say_operation(task_vars)
@@ -76,7 +79,7 @@ class ActionModule(ControllerAction):
                 f"--limit {context.CLIARGS.get('subset')} matches no host of the cluster. Include at least one, "
                 "or remove --limit."
             )
-        unprivileged = self._without_become(cluster, task_vars)
+        unprivileged = self._without_become(cluster, task_vars, arguments["adds_become"])
         if unprivileged:
             mistakes.append(
                 f"Kubespray requires root, but become is disabled for {_some(unprivileged)}. "
@@ -92,10 +95,12 @@ class ActionModule(ControllerAction):
             _announce(found)
         return found
 
-    def _without_become(self, hosts: list[str], task_vars: dict[str, Any]) -> list[str]:
+    def _without_become(
+        self, hosts: list[str], task_vars: dict[str, Any], is_added: bool
+    ) -> list[str]:
         """Return the cluster hosts on which Kubespray's tasks would not run as root."""
-        on_command_line = context.CLIARGS.get("become") or C.config.get_config_value(
-            "DEFAULT_BECOME"
+        on_command_line = (
+            is_added or context.CLIARGS.get("become") or C.config.get_config_value("DEFAULT_BECOME")
         )
         unprivileged = []
         for host in hosts:

@@ -115,6 +115,14 @@ options:
         provides it.
     type: bool
     default: false
+  converge:
+    description:
+      - Whether to plan the installation of a missing cluster, and to accept C(k8n_auto_approve) instead of a saved
+        plan.
+      - If a user's playbook runs with a C(--limit) that excludes a cluster host, the task only warns.
+    type: bool
+    default: false
+    version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -29,6 +29,11 @@ options:
     type: bool
     default: false
     version_added: 0.4.0
+  adds_become:
+    description: Whether the playbook runs Kubespray with C(-b) by itself, so that the command needs no such option.
+    type: bool
+    default: false
+    version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -13,13 +13,14 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, fix_of
 
 from ..._ansible.refused import RefusedError
 from ..._ansible.settled import Settled
+from ..._checks.commands import playbook
 from ..._checks.deployed.model import CLUSTER
 from ..._files.state import rollback
-from ..._inventory import roles
+from ..._inventory import deployed, roles
 from ..._kubespray import upgrade_tags
 from .. import guard, health, model
 from ..draining import waves
@@ -30,6 +31,7 @@ from ..recovery import planning as recovery
 from ..risks import calico, cert_manager, disruption, manual_edits, runtimes
 from ..step import Step
 from ..steps import repair
+from ..steps.install import Install
 from ..steps.rollback import Rollback
 from ..upgrades import obstacles, removed_apis, upgrade
 from ..upgrades.node_roll import NodeRoll
@@ -53,6 +55,29 @@ class Proposal(NamedTuple):
     # Refusals that would stop apply unless the user passes it a confirmation. They are shown, but the plan keeps its
     # steps.
     foreseen: Sequence[Refusal]
+
+
+_UNRECORDED: Refusal = (
+    f"The hosts have a cluster, but there is no {deployed.FILE} beside the inventory to compare it with.",
+    Fix(
+        "If another control node has the state files, copy its .k8n directory. Otherwise create them.",
+        [
+            playbook("adopt", purpose="If the cluster is complete and has the current settings"),
+            playbook("deploy", purpose="If not"),
+        ],
+    ),
+)
+
+
+def propose_first(view: View) -> Proposal:
+    """Return the plan of converge for a cluster without state files: its installation, or a refusal."""
+    if view.situation.diagnosis.blocks:
+        return propose(view)
+    stored = view.stored.steps if view.stored and view.is_applying else ()
+    made = model.Plan((Install(tuple(view.hosts), "deploy"),), (), "", view.digest)
+    if view.situation.hosts.established and not any(isinstance(each, Install) for each in stored):
+        made = made._replace(steps=(), refused=(_UNRECORDED,))
+    return Proposal(made, view, health.HEALTHY, None, (), ())
 
 
 def propose(view: View) -> Proposal:

@@ -27,6 +27,8 @@ from ..._text.words import some
 from .. import guard, model, reset, result, run, text
 from ..health import Health
 from ..maintenance import progress
+from ..options import AUTO_APPROVE
+from ..steps.install import Install
 from ..steps.rollback import Rollback
 from ..view import View
 from .proposal import Proposal
@@ -34,12 +36,16 @@ from .proposal import Proposal
 
 @dataclass(frozen=True)
 class Review:
-    """The review of a plan. `arguments` are those of cluster_plan, `display` prompts the user, and `say` prints."""
+    """The review of a plan. `arguments` are those of cluster_plan, `display` prompts the user, and `say` prints.
+
+    `auto_approve` is the value of k8n_auto_approve in the playbook converge.
+    """
 
     arguments: Mapping[str, Any]
     check_mode: bool
     display: Any
     say: Callable[[str], None]
+    auto_approve: bool = False
 
     def decide(self, proposal: Proposal) -> dict[str, Any]:
         """Show, confirm and save the plan, and return the task result. Raises RefusedError and StateError."""
@@ -53,6 +59,8 @@ class Review:
         if go and _is_agreed_rollback(made, proposal.view):
             saved = made
         left = made if saved is None else made.remainder_of(saved)
+        if go and not (saved and left) and self._needs_no_review(made):
+            saved = left = made
         if left is None:
             stale = f"The plan in {path} is out of date: the cluster, the inventory or the settings have changed since."
             summary = result.of(
@@ -84,8 +92,8 @@ class Review:
             )
         if go and proposal.view.record:
             self.say(reset.identity(folder, [host.name for host in proposal.view.record.hosts]))
-        if go and saved is None:
-            _ask(self.display)
+        if go and saved is None and not self.check_mode:
+            self._ask(made)
         if not self.check_mode:
             wiped = [host for step in made.steps if step.resets_hosts for host in step.hosts]
             if go and wiped:
@@ -109,7 +117,30 @@ class Review:
             **summary,
             "path": str(path),
             "go": go and not self.check_mode,
+            "changed": go and self.check_mode,
         }
+
+    def _needs_no_review(self, made: model.Plan) -> bool:
+        # A first installation needs no approval, as with deploy.
+        return isinstance(made.steps[0], Install) or (
+            self.auto_approve and not any(step.needs_review for step in made.steps)
+        )
+
+    def _ask(self, made: model.Plan) -> None:
+        """Ask the user to confirm a plan that was not saved beforehand. Raises RefusedError."""
+        try:
+            agreed = terminal.agreed(self.display, "Apply this plan?", default=False)
+        except terminal.StoppedError:
+            agreed = False
+        if agreed:
+            return
+        said = "No saved plan, and no terminal to confirm one" if agreed is None else "Stopped"
+        advice = "Run k8n.cluster.plan first, then k8n.cluster.apply."
+        if risky := [step.title for step in made.steps if step.needs_review and self.auto_approve]:
+            advice += f" {AUTO_APPROVE} does not cover a step that can lose data: {some(risky)}."
+        elif self.arguments.get("converge") and agreed is None:
+            advice += f" To apply every plan without a review, set {AUTO_APPROVE}: true."
+        raise RefusedError("", f"{said}. Nothing was changed. {advice}")
 
     def _ask_before_reset(self, hosts: Sequence[str], view: View) -> None:
         """Require the cluster's name as confirmation before hosts are reset.
@@ -140,9 +171,10 @@ class Review:
             planned = now.diagnosis.blocks or made.steps
             self.say(f"\nDIAGNOSIS: {now.message}" if planned else f"\n{now.text}")
         times = run.times(proposal.view.folder)
-        lines = text.lines(
-            made, times, settings.changed.compared, proposal.findings, review, settings.open
+        compared = settings.changed.compared or any(
+            isinstance(each, Install) for each in made.steps
         )
+        lines = text.lines(made, times, compared, proposal.findings, review, settings.open)
         self.say("\n".join(["", *lines, *text.offer(made, proposal.optional_step), ""]))
 
 
@@ -172,16 +204,3 @@ def _settle(folder: Path, findings: Health, is_recorded: bool) -> None:
         ):
             finished.append(operation.MAINTAIN)
     operation.settle(folder, *finished)
-
-
-def _ask(display: Any) -> None:
-    """Ask the user to confirm a plan that was not saved beforehand."""
-    try:
-        agreed = terminal.agreed(display, "Apply this plan?", default=False)
-    except terminal.StoppedError:
-        agreed = False
-    if not agreed:
-        said = "No saved plan, and no terminal to confirm one" if agreed is None else "Stopped"
-        raise RefusedError(
-            "", f"{said}. Nothing was changed. Run k8n.cluster.plan first, then k8n.cluster.apply."
-        )

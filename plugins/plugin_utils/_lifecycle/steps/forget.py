@@ -30,6 +30,7 @@ _EFFECT = (
 class Forget(Removal):
     what = "forget"
     heading = "Remove the dead {}"
+    needs_review = True
 
     @classmethod
     def plan(cls, context: PlanContext) -> Iterator[Planned]:

@@ -126,11 +126,6 @@ def test_apply_runs_only_a_saved_plan_that_is_up_to_date(directory: Path) -> Non
         "  ansible-playbook -i hosts.ini -e @recorded.json k8n.cluster.apply -b" in planned.stdout
     )
 
-    # Even `--limit all` must be refused: it excludes localhost, on which apply stores whether the steps may run.
-    limited = run(directory, "apply.yml", "--limit", "all")
-    assert limited.returncode == 2, limited.stdout
-    assert "A plan covers the whole cluster. Remove --limit." in limited.stdout
-
     # The new host is unreachable, so the step's first playbook fails.
     applied = run(directory, "apply.yml")
     assert applied.returncode not in (0, 2), applied.stdout
@@ -156,6 +151,27 @@ def test_apply_runs_only_a_saved_plan_that_is_up_to_date(directory: Path) -> Non
     assert changed.returncode == 2
     assert "is out of date" in " ".join(changed.stdout.split())
     assert "STEP" not in changed.stdout
+
+
+def test_converge_needs_state_files_and_then_only_its_option_for_approval(directory: Path) -> None:
+    (directory / "converge.yml").write_text(play(True, converge=True))
+    inventory, state = directory / "hosts.ini", directory / ".k8n"
+    approved = ("-e", "k8n_auto_approve=true")
+    hosts = json.loads(RECORDED.read_text(encoding="utf-8"))["groups"]
+    members = {
+        group: tuple(deployed.Member(name, name[5:].replace("-", ".")) for name in hosts[group])
+        for group in ("kube_control_plane", "etcd", "all")
+    }
+    RECORD
+    inventory.write_text(
+        f"{inventory.read_text()}[kube_node]\n{NEW} ip=10.107.32.99 ansible_host=192.0.2.1\n"
+    )
+    unapproved = run(directory, "converge.yml").stdout
+    assert "To apply every plan without a review, set k8n_auto_approve: true." in unapproved
+    checked = run(directory, "converge.yml", "--check")
+    assert checked.returncode == 0 and "changed=1" in checked.stdout, checked.stdout
+    assert not (state / "plan.json").exists()
+    assert f"STEP 1 of 1: Add the worker {NEW}" in run(directory, "converge.yml", *approved).stdout
 
 
 def test_removing_a_host_requires_confirmation_with_the_cluster_name(directory: Path) -> None:

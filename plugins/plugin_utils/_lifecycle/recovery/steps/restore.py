@@ -26,6 +26,7 @@ class Restore(Step):
     what = "restore"
     heading = "Restore etcd on {}"
     changes_etcd_members = True
+    needs_review = True
 
     @classmethod
     def plan_recovery(cls, context: RecoveryContext) -> Planned | None:
