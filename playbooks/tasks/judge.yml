@@ -30,6 +30,20 @@
   run_once: true
   register: __k8n_cluster
 
+- name: Read the errors that may explain the blocking findings
+  k8n.cluster.__internal.evidence.host_evidence:
+  become: true
+  vars:
+    # The merge playbook has no probe results and must not contact any host. There, this default skips the task.
+    __k8n_cluster_probe: {}
+  when:
+    - inventory_hostname in __k8n_cluster.to_read
+    - __k8n_cluster_probe.clock is defined
+  ignore_errors: true
+  ignore_unreachable: true
+  timeout: 20
+  register: __k8n_evidence
+
 - name: Return the findings to apply, which decides whether to roll back
   k8n.cluster.__internal.rollback.change_step:
     step: findings
@@ -60,6 +74,7 @@
 - name: Check the hosts for configuration drift
   k8n.cluster.host_drift:
     probes: "{{ _k8n_probes }}"
+    checked: __k8n_cluster
     installed: "{{ k8n_verify_after_deploy | bool }}"
     adopt: "{{ _k8n_take_all | bool }}"
   # In adopt, run in check mode, so that manual changes are not recorded yet. A later task records them if no check has
@@ -72,6 +87,7 @@
   k8n.cluster.preflight_report:
     report: verify
     diagnosis: __k8n_cluster
+    evidence: __k8n_evidence
     probes: "{{ __k8n_cluster.hosts }}"
     between:
       - hosts: {}
@@ -128,6 +144,7 @@
 - name: Record the current host configuration as the drift baseline
   k8n.cluster.host_drift:
     probes: "{{ _k8n_probes }}"
+    checked: __k8n_cluster
     adopt: true
   when: _k8n_take_all | bool
   run_once: true

@@ -72,6 +72,7 @@ from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import callback_loader
 from ansible.release import __version__ as core_version
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import fix_options
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.failed_run import FailedRun
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import (
     command,
@@ -103,6 +104,7 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
         call = _call()
+        self._failed = FailedRun()
         live = (
             is_live(sys.stdout, dict(os.environ))
             # --step and the task debugger prompt the user without a callback event, so a live progress line would
@@ -159,6 +161,9 @@ class CallbackModule(CallbackBase):
         atexit.register(self._broken_off, os.getpid())
         self._write("v2_playbook_on_start", playbook)
 
+    def set_play_context(self, play_context: Any) -> None:
+        self._failed.play_started(play_context)
+
     def _line(self, columns: int | None) -> str:
         return self._run.line(columns)
 
@@ -203,6 +208,7 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_ok(self, result: Any) -> None:
         self._run.ended(result, self.host_label(result))
+        self._failed.succeeded(result)
         self._write("v2_runner_on_ok", result, echo=self._verbose())
 
     def v2_runner_on_skipped(self, result: Any) -> None:
@@ -211,6 +217,7 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         self._run.failed(result, self.host_label(result), ignore_errors)
+        self._failed.failed(result, ignore_errors)
         self._write("v2_runner_on_failed", result, ignore_errors)
         self._log.flush()
 
@@ -267,6 +274,11 @@ class CallbackModule(CallbackBase):
         self._screen.pause()
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
+        explanation = self._failed.explain()
+        if explanation.text.strip():
+            self._say(explanation.text)
+            self._log.write(explanation.text)
+        self._run.add_evidence(explanation.cause)
         atexit.unregister(self._broken_off)
         self._write("v2_playbook_on_stats", stats)
         self._close(stats)

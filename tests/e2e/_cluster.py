@@ -377,7 +377,7 @@ def apply_until(cluster: Cluster, what: str, *options: str) -> None:
 
 def command_to_go_on(output: str) -> list[str]:
     """Return the resume command that a failed run prints at the end."""
-    match = re.search(r"^TO GO ON.*\n  (.+)\n", output, re.M)
+    match = re.search(r"^To (?:retry|resume), .*\n  (.+)\n", output, re.M)
     assert match, output[-3000:]
     return shlex.split(match[1])
 

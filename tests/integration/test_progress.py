@@ -100,7 +100,7 @@ CAUSE
 
 Full log: DIR/logs/TIME-site.log
 
-TO GO ON, fix the error above, then run:
+To retry, fix the error above, then run:
   ansible-playbook site.yml -f 1 -e db_password=HIDDEN
   HIDDEN hides a value that may be a secret: replace it with the real value.
 """
@@ -152,7 +152,7 @@ def test_failing_run_prints_a_short_summary_to_a_pipe_and_full_details_to_the_lo
         "\nPLAY RECAP ****",
         "\nnode1                      : ok=5 ",
         "\nFAILED after ",
-        "\nTO GO ON, fix",
+        "\nTo retry, fix",
     ):
         assert wanted in text
     assert not (folder / "logs" / "timings.json").exists()  # a failed run saves no timings
@@ -177,7 +177,7 @@ def test_suggested_resume_command_finishes_the_run(folder: Path) -> None:
     for host in ("node1", "node3"):
         (folder / f"{host}.ok").write_text("")
     ran = run("ansible-playbook", "site.yml", cwd=folder)
-    command = re.search(r"TO GO ON.*\n  (.+)\n", ran.output)
+    command = re.search(r"To (?:retry|resume), .*\n  (.+)\n", ran.output)
     assert command
     assert command[1] == "ansible-playbook site.yml --limit node2 --start-at-task 'Look for it'"
     assert ran.code == 2
@@ -351,7 +351,7 @@ def test_prompts_and_ctrl_c_work_on_a_terminal(folder: Path) -> None:
         "[ERROR]: User interrupted execution\n\n"
         "INTERRUPTED after 0:00, at task 4 of 4, 3 changes on 3 hosts.\n\n"
         "Full log: DIR/logs/TIME-site.log\n\n"
-        "TO GO ON, run:\n  ansible-playbook site.yml"
+        "To resume, run:\n  ansible-playbook site.yml"
     )
 
 
@@ -425,5 +425,5 @@ def test_kubespray_run_with_unreachable_hosts_prints_the_failed_task_and_a_retry
         in text
     )
     assert "\nALL 3 HOSTS ARE UNREACHABLE: " in text
-    assert lines[-1] == "TO GO ON, fix the error above, then run:"
+    assert lines[-1] == "To retry, fix the error above, then run:"
     assert f"\n  {command}\n" in ran.output

@@ -33,6 +33,7 @@ PACKAGES = {
     "_progress": "the progress callback and its known failure causes",
     "_kubespray": "Kubespray's `index`, `settings`, `assertions`, `installation`, `bundle`, and `prediction` of a run",
     "_cluster_dir": "the files of a cluster directory",
+    "_evidence": "the errors that are read from the hosts after a failure, their masking, and the support bundle",
     "_checks": "the check registry, severity levels and all evaluators; `audit` applies waivers to assertions",
     "_lifecycle": "`planning`, `steps` (one file per kind), `upgrades`, `maintenance`, `recovery`, and the executor",
     "_execution": "child runs of Ansible: what they inherit, their terminal and signals; `lock` the cluster lock",

@@ -28,7 +28,7 @@ from .service import state
 from .tls import trusting
 
 _MAX_FILE = 262144
-_MAX_TEXT = 200
+_MAX_TEXT, _MAX_ERROR = 200, 1000
 _MAX_BRIDGES = 5
 _HEALTH_SECONDS = 3.0
 _HEALTHZ = re.compile(r"^healthzPort:\s*[\"']?(\d+)[\"']?\s*$", re.MULTILINE)
@@ -79,7 +79,7 @@ def _said(timeout: float) -> str | None:
     lines = str(run({"kind": "command", "argv": argv}, timeout)["stdout"]).splitlines()
     # Keep only the kubelet's error lines: systemd's own messages do not give the cause.
     telling = [line for line in lines if re.match(r"[EF]\d{4} |Error:", line) or "err=" in line]
-    return " ".join(telling[-1].split())[:_MAX_TEXT] if telling else None
+    return " ".join(telling[-1].split())[:_MAX_ERROR] if telling else None
 
 
 def _health(config: str) -> str | None:

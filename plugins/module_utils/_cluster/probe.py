@@ -33,6 +33,8 @@ from . import (
     settings,
     stored_versions,
     sysctl,
+    system_objects,
+    trial_load,
 )
 from .ask import ask_all
 
@@ -58,6 +60,7 @@ PARTS = (
     "not_loaded",
     "config_maps",
     "stored_versions",
+    "objects",
     "failures",
 )
 
@@ -114,6 +117,7 @@ def collect(wanted: Wanted) -> dict[str, Any]:
         if os.path.exists(there.kubectl) and os.path.exists(there.kubeconfig):
             parts["config_maps"] = lambda: _config_maps(there, wanted.timeout)
             parts["stored_versions"] = lambda: stored_versions.collect(there, wanted.timeout)
+            parts["objects"] = lambda: system_objects.collect(there, wanted.timeout)
             parts["control_plane"] = lambda: settle(
                 lambda: components.collect(there, wanted.timeout), components.settled, wait
             )
@@ -171,7 +175,13 @@ def _not_loaded(wanted: Wanted) -> list[dict[str, str]]:
     running = loaded.components(
         wanted.bin_dir, wanted.kube_config_dir, wanted.containerd_cfg_dir, wanted.timeout
     )
-    return [{"component": each.name, "source": path} for each in running for path in each.changed]
+    found = []
+    for each in running:
+        changed = each.changed
+        error = trial_load.error(each, wanted.timeout) if changed else ""
+        rejected = {"error": error} if error else {}
+        found += [{"component": each.name, "source": path, **rejected} for path in changed]
+    return found
 
 
 def _config_maps(places: kubernetes.Places, timeout: float) -> list[dict[str, str]] | None:

@@ -15,7 +15,7 @@ import os
 import re
 
 _MAX_READ = 65536
-_MAX_TEXT = 300
+_MAX_TEXT = 1000
 # klog, then etcd's JSON, then containerd's logfmt. etcd reports an invalid flag as a warning with an error.
 _SEVERITIES = tuple(
     map(
@@ -32,7 +32,7 @@ _SEVERITIES = tuple(
 def exit_message(name: str, logs: str = "/var/log/pods") -> str | None:
     """Return the line of the container's latest log that best explains its exit, or None if there is no log."""
     paths = glob.glob(f"{logs}/kube-system_{name}-*/{name}/*.log")
-    newest = sorted(((_changed(path), path) for path in paths), reverse=True)
+    newest = sorted(((modified(path), path) for path in paths), reverse=True)
     for _when, path in newest[:2]:
         lines = tail(path)
         if telling := most_relevant(lines):
@@ -40,7 +40,7 @@ def exit_message(name: str, logs: str = "/var/log/pods") -> str | None:
     return None
 
 
-def _changed(path: str) -> float:
+def modified(path: str) -> float:
     try:
         return os.stat(path).st_mtime
     except OSError:
@@ -49,17 +49,22 @@ def _changed(path: str) -> float:
 
 def tail(path: str) -> list[str]:
     """The last lines that the container wrote."""
+    lines = (" ".join(message(line).split()) for line in last_lines(path))
+    return [line for line in lines if line]
+
+
+def last_lines(path: str) -> list[str]:
+    """Return the last lines of a log file, as the container runtime wrote them."""
     try:
         with open(path, "rb") as file:
             file.seek(max(0, os.fstat(file.fileno()).st_size - _MAX_READ))
             text = file.read(_MAX_READ).decode("utf-8", "replace")
     except OSError:
         return []
-    lines = (" ".join(_written(line).split()) for line in text.splitlines())
-    return [line for line in lines if line]
+    return text.splitlines()
 
 
-def _written(line: str) -> str:
+def message(line: str) -> str:
     """Return the message of a log line. containerd and CRI-O prefix it with a timestamp, a stream and a tag."""
     if not line.startswith("{"):
         return "".join(line.split(" ", 3)[3:])

@@ -17,7 +17,7 @@ import re
 import time
 from collections import Counter
 from pathlib import Path
-from typing import Any, Collection, Iterator, NamedTuple
+from typing import Any, Collection, Iterator, Mapping, NamedTuple
 
 from .._cluster import kubelet, loaded, static_pod
 from .._cluster.ask import AskError, ask, read
@@ -93,13 +93,22 @@ def current(host: Host, since: float) -> list[Exit]:
             log=each.get("InvocationID", ""),
         )
         for name, each in units().items()
-        if each.get("Result") != "success"
-        and each.get("SubState", "").startswith(("auto-restart", "failed"))
+        if has_failed(each)
     ]
+    return sorted([*found, *of_containers(host, since)], key=lambda each: rank(each.name))
+
+
+def has_failed(unit: Mapping[str, str]) -> bool:
+    """Return whether a unit with these systemd properties has exited with an error and is not running now."""
+    is_down = unit.get("SubState", "").startswith(("auto-restart", "failed"))
+    return is_down and unit.get("Result") != "success"
+
+
+def of_containers(host: Host, since: float) -> Iterator[Exit]:
+    """Yield the containers, created after `since`, whose newest attempt has failed."""
     for each in _containers(host):
         if each["state"] == "CONTAINER_EXITED" and int(each["createdAt"]) / 1e9 >= since:
-            found += _of_container(host, each)
-    return sorted(found, key=lambda each: rank(each.name))
+            yield from _of_container(host, each)
 
 
 def rank(name: str) -> int:

@@ -12,7 +12,8 @@ from __future__ import annotations
 import os
 import sys
 import tempfile
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -38,11 +39,14 @@ def is_imported(playbook: str) -> bool:
 class Parent:
     """The current Ansible run, which starts other ansible-playbook processes (child runs) with its own options.
 
-    In a lookup plugin, `task` is None, and no passwords or variables are passed on.
+    In a lookup plugin, `task` is None, and no passwords or variables are passed on. In a callback, `typed` has the
+    passwords, as passwords.typed() returns them in a task.
     """
 
-    def __init__(self, loader: Any, task: Any = None) -> None:
-        self._loader, self._task = loader, task
+    def __init__(
+        self, loader: Any, task: Any = None, typed: Mapping[str, Any] | None = None
+    ) -> None:
+        self._loader, self._task, self._typed = loader, task, typed
         self.variables = variables.of_import(task) if task else {}
         self.extra_vars = load_extra_vars(loader)
 
@@ -68,10 +72,18 @@ class Parent:
 
     def run(self, argv: Sequence[str], playbook: str, environment: Mapping[str, str]) -> int:
         """Run `argv`, which contains `playbook`, and return its exit status. Raises child.StoppedError."""
+        with self.command(argv, playbook, environment) as command:
+            return child.run(command)
+
+    @contextmanager
+    def command(
+        self, argv: Sequence[str], playbook: str, environment: Mapping[str, str]
+    ) -> Iterator[Command]:
+        """Yield the complete command of a child run. Its named pipes can be created until the context ends."""
         with tempfile.TemporaryDirectory(prefix=GENERATED, dir=processes.run_directory()) as name:
             directory = Path(name)
             secrets = (
-                passwords.handed_over(self._loader, directory)
+                passwords.handed_over(self._loader, directory, self._typed)
                 if self._task
                 else Command((), {}, {})
             )
@@ -82,7 +94,7 @@ class Parent:
                 pipes[path] = variables.playbook(playbook, self.variables, manager)
                 words[words.index(playbook)] = str(path)
             merged = {**_environment(), **environment, **secrets.environment}
-            return child.run(Command(words, merged, pipes))
+            yield Command(words, merged, pipes)
 
 
 def _environment() -> dict[str, str]:

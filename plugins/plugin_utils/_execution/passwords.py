@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 import multiprocessing
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
@@ -40,17 +41,17 @@ def typed() -> dict[str, Any]:
     }
 
 
-def handed_over(loader: Any, directory: Path) -> Command:
+def handed_over(loader: Any, directory: Path, given: Mapping[str, Any] | None = None) -> Command:
     """Return the arguments, environment and named pipes that pass this run's passwords to a child run.
 
-    Works only in a task's worker process.
+    Outside a task's worker process, `given` must have what typed() would return.
     """
     # Disable the prompts that ansible.cfg may enable.
     environment = {
         f"ANSIBLE_{name.upper()}": "false" for name in _PROMPTS if context.CLIARGS.get(name)
     }
     argv, pipes, identities = [], {}, []
-    for kind, password in typed().items():
+    for kind, password in (typed() if given is None else given).items():
         if password:
             path = directory / kind
             pipes[path] = password if isinstance(password, bytes) else password.encode()

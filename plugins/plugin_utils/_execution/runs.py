@@ -46,6 +46,14 @@ def announce(text: str) -> None:
         streams.say(fix_options.added(text))
 
 
+def stopped(text: str) -> str:
+    """Return the message of a task that has announced `text`. The default callback would print it a second time."""
+    is_repeated = (
+        C.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default") and streams.is_direct()
+    )
+    return "A step has failed. Its cause and the next command are above." if is_repeated else text
+
+
 def steps(
     parent: Parent, path: Path, check_mode: bool = False, runners: Runners | None = None
 ) -> dict[str, Any]:
@@ -80,7 +88,7 @@ def steps(
             if code := run.run(
                 plan, list(context.CLIARGS["inventory"]), directory, call, say, runners
             ):
-                raise RefusedError("", messages[-1], **result, rc=code)
+                raise RefusedError("", stopped(messages[-1]), **result, rc=code)
     except StoppedError as exc:
         raise RefusedError("", INTERRUPTED, **result) from exc
     return {**result, "rc": 0}

@@ -16,6 +16,7 @@ from __future__ import annotations
 import io
 import multiprocessing
 import os
+import re
 import sys
 
 from ansible.utils.display import Display
@@ -23,6 +24,9 @@ from ansible.utils.display import Display
 from .._progress import journal
 from .._text.outside import printable_lines
 from . import hangup
+
+# A child run still has its pseudo-terminal after the real one is closed, so it keeps drawing its status line.
+_DRAWING = re.compile(rb"\r[^\r\n\x1b]*\x1b\[K|\x1b\[[0-9;]*m")
 
 
 def _duplicate() -> tuple[int, ...]:
@@ -62,7 +66,7 @@ def write(descriptor: int, data: bytes) -> None:
         if descriptor not in STANDARD:
             raise
         with hangup.replacement() as file:
-            write(file, data)
+            write(file, _DRAWING.sub(b"", data))
 
 
 def say(text: str) -> None:

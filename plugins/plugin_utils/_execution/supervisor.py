@@ -54,8 +54,7 @@ def supervise(command: Command, main: int, lifeline: int, output: int) -> int:
     """
     (stdin, stdout, stderr), relay, pipes = _connect(output)
     try:
-        for path in command.pipes:
-            os.mkfifo(path, 0o600)
+        _make(command.pipes)
         # pylint: disable-next=subprocess-popen-preexec-fn  # This process has no threads yet.
         child = subprocess.Popen(
             command.argv,
@@ -72,8 +71,7 @@ def supervise(command: Command, main: int, lifeline: int, output: int) -> int:
     for each in pipes:
         each.start()
     try:
-        for pipe in command.pipes.items():
-            threading.Thread(target=_serve, args=pipe, daemon=True).start()
+        _fill(command.pipes)
         _watch(child, relay, main, lifeline)
     finally:
         if child.poll() != 0:
@@ -114,6 +112,22 @@ def _connect(output: int) -> tuple[list[int], Relay | None, list[Pipe]]:
 
 def _take_terminal() -> None:
     fcntl.ioctl(0, termios.TIOCSCTTY, 0)
+
+
+def serve(pipes: Mapping[Path, bytes]) -> None:
+    """Provide the named pipes of a command that runs without supervise(). Raises OSError."""
+    _make(pipes)
+    _fill(pipes)
+
+
+def _make(pipes: Mapping[Path, bytes]) -> None:
+    for path in pipes:
+        os.mkfifo(path, 0o600)
+
+
+def _fill(pipes: Mapping[Path, bytes]) -> None:
+    for pipe in pipes.items():
+        threading.Thread(target=_serve, args=pipe, daemon=True).start()
 
 
 def _serve(path: Path, content: bytes) -> None:

@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, Problem, fix_of
@@ -48,6 +48,7 @@ def evaluate(
     host_checks: Mapping[str, Mapping[str, str]],
     workload: Mapping[str, Judged] | None = None,
     is_applying: bool = False,
+    missing: Collection[str] | None = None,
 ) -> Health:
     """Run every check of a deployed cluster, and group the findings by severity.
 
@@ -62,7 +63,7 @@ def evaluate(
         ]
 
     hosts, whole = check.judge(
-        cluster, lost, workload, levels_at=lambda place: host_checks.get(place, checks)
+        cluster, lost, workload, lambda place: host_checks.get(place, checks), missing
     )
     found = located({**hosts, CLUSTER: whole})
     return Health(

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -19,9 +20,12 @@ from ansible.utils.vars import load_extra_vars
 
 from .._ansible.refused import RefusedError
 from .._checks import levels
-from .._checks.deployed import gather, situation
+from .._checks.deployed import drift, gather, objects, situation
+from .._files.state.store import StateError
 from .._inventory import deployed, groups, roles
 from .._kubespray import collection
+from .._kubespray.prediction import created
+from .._kubespray.reach import Roles
 from .._kubespray.settings import recorded
 from .._kubespray.settings.chosen import Chosen
 from .._kubespray.settings.history import History
@@ -143,3 +147,22 @@ class LiveView(RunView):
         )
         asked = situation.installed({host: probes[host] for host in probes if host not in left_out})
         self.situation = situation.of_run(self.groups, self.hostvars, asked, self.cluster)
+
+    @cached_property
+    def missing_objects(self) -> objects.Objects | None:
+        """The deleted objects of kubeadm and Kubespray, or None if that cannot be determined."""
+        now = objects.present(self.cluster)
+        # Other checks report a state file or a Kubespray that cannot be read.
+        with suppress(StateError, collection.KubesprayError, OSError):
+            before = (
+                objects.recorded(drift.STATE.read(self.directory) or {}) if self.directory else None
+            )
+            if now is None or before is None:
+                return None
+            if not (gone := objects.gone(before, now)):
+                return {}
+            if history := self.history(None):
+                return created.expected(
+                    gone, Roles(history.root), history.values(self.control_plane[0])
+                )
+        return None

@@ -109,6 +109,7 @@ class View(LiveView):
             self.check_options.levels,
             self.host_levels,
             is_applying=self.is_applying,
+            missing=self.missing_objects,
         )
         # Check unchanged settings against the cluster only if there is no drift and no upgrade. Either would cause
         # mismatches that have nothing to do with the setting.
@@ -123,6 +124,18 @@ class View(LiveView):
             self.release = self._release() if upgrades else None
         except (collection.KubesprayError, OSError, ValueError) as exc:
             raise RefusedError("", str(exc)) from exc
+
+    @property
+    def to_repair(self) -> Mapping[str, Sequence[drift.Difference]]:
+        """The drift of each host. The deleted API objects count as drift of the first control plane host."""
+        deleted = [
+            drift.Difference(*each, drift.DELETED) for each in (self.missing_objects or {}).items()
+        ]
+        first = self.control_plane[0] if deleted else ""
+        return {
+            **self.drifted,
+            **({first: [*self.drifted.get(first, ()), *deleted]} if deleted else {}),
+        }
 
     @property
     def is_upgrading(self) -> bool:

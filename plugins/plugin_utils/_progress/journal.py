@@ -27,6 +27,8 @@ from .masking import masked
 # The name of the environment variable that tells a child run the path of its parent's journal file, in which the two
 # exchange an Operation.
 PARENT = "K8N_PARENT_JOURNAL"
+# Read on import, because of_parent() removes the variable.
+_parent = Path(os.environ[PARENT]) if os.environ.get(PARENT) else None
 
 
 @dataclass
@@ -93,6 +95,21 @@ def note_cause(text: str) -> None:
         own().with_suffix(".cause").write_text(
             masked(printable(text)).strip(), encoding="utf-8", errors="replace"
         )
+
+
+def note_evidence(text: str) -> None:
+    """Pass the evidence of this run's failure to the parent run, which prints more before it ends."""
+    if _parent:
+        with suppress(OSError):
+            _parent.with_suffix(".evidence").write_text(text, encoding="utf-8", errors="replace")
+
+
+def evidence() -> str:
+    """Return the evidence of the last child run that failed, or ""."""
+    try:
+        return own().with_suffix(".evidence").read_text(encoding="utf-8")
+    except OSError:
+        return ""
 
 
 def take_cause() -> str:

@@ -11,8 +11,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
+from itertools import chain
 
-from .._text.lines import clip, width, wrapped
+from .._text.lines import width, wrapped
 
 # The usable size of an 80x24 terminal: the shell prompt takes the last row.
 ROWS, COLUMNS = 23, 80
@@ -30,23 +31,26 @@ def cause(text: str, free: int, recent: Sequence[str] = ()) -> list[str]:
     """Return the CAUSE section for `text` in at most `free` rows, or [] if the cause is still on the screen.
 
     `recent` holds the lines that were printed last. If the text must be shortened, all of its commands are dropped, so
-    that a command never appears without a warning that belongs to it.
+    that a command never appears without a warning that belongs to it. A line is never cut, and the first two are kept
+    even if they need more rows.
     """
     lines = [line for line in text.splitlines() if line.strip()]
     visible = (line for at, line in enumerate(recent) if rows(recent[at:]) <= free)
     if not lines or lines[0] in visible:
         return []
-    free, shown, before_commands, command = max(free, _LEAST_ROWS), ["", "CAUSE"], None, None
+    blocks, before_commands, command = [["", "CAUSE"]], None, None
     for line in lines[:ROWS]:
         if heading := _HEADING.fullmatch(line):
-            command, before_commands = f"{heading[1]}  ", before_commands or len(shown)
-            shown.append(f"  {line.strip()}")
+            command, before_commands = f"{heading[1]}  ", before_commands or len(blocks)
+            blocks.append([f"  {line.strip()}"])
         elif command and line.startswith(command):
-            shown.append(f"    {line.strip()}")
+            blocks.append([f"    {line.strip()}"])
         else:
             command = None
-            shown += wrapped(line.strip()[: ROWS * COLUMNS], COLUMNS - 1, "  ")
-    if rows(shown) <= free:
-        return shown
-    kept = shown[2:before_commands][: free - 3]
-    return [*shown[:2], *(f"  {clip(line, COLUMNS - 3)}" for line in kept), _REST]
+            blocks.append(wrapped(line.strip()[: ROWS * COLUMNS], COLUMNS - 1, "  "))
+    free, kept = max(free, _LEAST_ROWS), blocks
+    if rows(chain(*blocks)) > free:
+        kept = blocks[:before_commands]
+        while kept[3:] and rows(chain(*kept)) >= free:
+            kept.pop()
+    return [*chain(*kept), *([_REST] if kept != blocks else [])]

@@ -149,7 +149,7 @@ def advice(
     if start:
         command += f" --start-at-task {shlex.quote(failed.task)}"
         reasons.append("Later tasks do not depend on the skipped ones.")
-    first = "TO GO ON, fix the error above, then run:" if failed.hosts else "TO GO ON, run:"
+    first = "To retry, fix the error above, then run:" if failed.hosts else "To resume, run:"
     lines = [first, f"  {command}"]
     for reason in reasons:
         lines += wrapped(reason, columns, "  ")

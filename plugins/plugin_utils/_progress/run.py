@@ -278,6 +278,12 @@ class Run:
             self.state.cause = noted or self._report.cause
             self.state.is_explained |= bool(noted)
 
+    def add_evidence(self, lines: str) -> None:
+        """Put the hosts' errors into the summary's cause, below the line that names the failed task."""
+        if lines:
+            head, *rest = self.state.cause.splitlines() or [""]
+            self.state.cause = "\n".join([head, lines, *rest])
+
     def retried(self, result: Any, host: str) -> None:
         """Show in the status line that a task is being retried on a host."""
         attempt, attempts = result._result["attempts"], result._result["retries"]

@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 import os
+import stat
 import sys
 import threading
 import time
@@ -155,6 +156,8 @@ class Screen:
                 if now - ticked >= 1:
                     ticked = now
                     self._tick()
+                # After the terminal is closed, the output continues in a file.
+                self._live = self._live and not _is_file(sys.stdout)
                 if self._live:
                     self._draw()
                 elif now - self._printed >= PLAIN_SECONDS:
@@ -176,6 +179,13 @@ class Screen:
         if line:
             self._original(line)
             self._write("")
+
+
+def _is_file(stream: Any) -> bool:
+    try:
+        return stat.S_ISREG(os.fstat(stream.fileno()).st_mode)
+    except (OSError, ValueError):
+        return False
 
 
 def _columns() -> int:

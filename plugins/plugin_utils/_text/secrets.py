@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 
 HIDDEN = "HIDDEN"
 _NAME = re.compile(
@@ -18,12 +19,49 @@ _NAME = re.compile(
 )
 # Matches the credentials in a URL, such as that of http_proxy. The match extends to the last @ before the path, because
 # a password may itself contain an @.
-_LOGIN = re.compile(r"""([A-Za-z][A-Za-z0-9+.-]*)://([^\s/?#'"]*)@""")
+_LOGIN = re.compile(r"""([A-Za-z][A-Za-z0-9+.-]{0,31})://([^\s/?#'"]*)@""")
 _WHOLE_LOGIN = re.compile(r"\s*([A-Za-z][A-Za-z0-9+.-]*)://([^/]+)@", re.DOTALL)
 # With these schemes a bare user name, such as git@, is not a secret.
 _NOT_WEB = frozenset({"ssh", "git+ssh", "ssh+git", "sftp", "scp", "rsync"})
 _QUERY = re.compile(r"""([?&#;])([^\s=&#;?'"]+)=([^\s&#;'"]+)""")
-_IN_URL = re.compile(r"""[A-Za-z][A-Za-z0-9+.-]*://[^\s'"]+""")
+_IN_URL = re.compile(r"""[A-Za-z][A-Za-z0-9+.-]{0,31}://[^\s'"]+""")
+
+
+_NAMES = (
+    r"pass(?:word|wd|phrase)?|pwd|secret|token|credentials?|auth|psk|key-data|"
+    r"(?:api|private|access|secret|certificate|encryption|encrypt)[_-]?key"
+)
+_QUOTE = r"""\\{0,3}["']"""
+# Each pattern's first group is kept, and the rest of its match is hidden.
+_SECRETS = tuple(
+    map(
+        re.compile,
+        (
+            r"(?s)()-----BEGIN [A-Z ]*PRIVATE KEY-----(?:.{0,20000}?-----END [A-Z ]*-----|[\w+/=\s\\]*)",
+            # A JSON web token, a bootstrap token, an age key, and a PEM file in Base64.
+            r"()\b(?:eyJ[\w-]{8,}\.[\w.-]+|[a-z0-9]{6}\.(?=[a-z]*\d)[a-z0-9]{16}\b|AGE-SECRET-KEY-\w+|LS0tLS1[\w+/=]+)",
+            r"(?i)(\b(?:bearer|authorization: *basic) +)[\w.~+/=-]{12,}",
+            rf"(?i)(--[\w-]{{0,40}}(?:{_NAMES})(?:=| +|{_QUOTE}, *{_QUOTE}))[^\s\"'\\-][^\s\"'\\]*",
+            rf"(?i)((?:{_NAMES})(?:{_QUOTE})? ?[:=] ?{_QUOTE})[^\"'\\\n]+",
+            # Without quotes, require more than a plain word after a colon, which would match prose in errors.
+            rf"(?i)((?:{_NAMES})(?:=|: (?=[^\s\"'\\]*\d|[^\s\"'\\]+(?:$|\n|\\n))))[^\s\"'\\{{\[][^\s\"'\\]*",
+        ),
+    )
+)
+# kubeadm prints its certificate key on a line of its own. Digests and container IDs have the same form.
+_CERTIFICATE_KEY = re.compile(r"(?is)(certificate key.{0,40}?)\b[0-9a-f]{64}\b")
+
+
+def masked(text: str) -> str:
+    """Replace anything that looks like a secret with HIDDEN: keys, tokens, passwords and the credentials in URLs."""
+    for pattern in (*_SECRETS, _CERTIFICATE_KEY):
+        text = pattern.sub(rf"\1{HIDDEN}", text)
+    return without_url_secrets(text)
+
+
+def url_passwords(text: str) -> Iterator[str]:
+    """Yield the passwords of the URLs in `text`."""
+    yield from filter(None, (each[2].partition(":")[2] for each in _LOGIN.finditer(text)))
 
 
 def in_name(text: str) -> bool:

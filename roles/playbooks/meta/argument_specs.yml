@@ -185,6 +185,14 @@ argument_specs:
         type: int
         default: 0
 
+  support:
+    short_description: Write an archive to attach to a bug report
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.support)"
+      - See C(docs/troubleshooting.md).
+    options:
+      <<: [*report]
+
   adopt:
     short_description: Verify a cluster and record it in the state files
     description:

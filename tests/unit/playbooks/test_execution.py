@@ -195,7 +195,7 @@ def test_failed_apply_step_stops_the_playbook_and_releases_the_cluster_lock(site
     assert "disk full" in output.partition("\nCAUSE\n")[2]
     assert "STOPPED in step 1 of 2" in output
     assert "STEP 2" not in output
-    assert "TO GO ON" not in output
+    assert "To retry" not in output
     assert "nothing changed" not in output.partition("STOPPED in step")[2]
     assert site.log() == ["on"]
     until(lambda: not site.locks())

@@ -61,7 +61,7 @@ def test_verify_still_reports_unreachable_hosts_if_given_options_of_other_playbo
     assert "verify does not read k8n_repair" in output
     assert "Unknown on" not in output
     screen = "\n".join(output.splitlines()[-23:])
-    assert all(part in screen for part in ("FAILED after", "CAUSE\n", "TO GO ON")), screen
+    assert all(part in screen for part in ("FAILED after", "CAUSE\n", "To retry")), screen
 
 
 def test_retry_command_includes_dash_b_if_plan_was_run_without_become(tmp_path):

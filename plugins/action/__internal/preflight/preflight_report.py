@@ -23,6 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     columns,
     say,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._evidence import records
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups as _groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import quorum as _quorum
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import roles
@@ -30,6 +31,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import journ
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
     between,
     diagnosed,
+    evidence,
     files,
     model,
     terminal,
@@ -51,6 +53,7 @@ class ActionModule(ControllerAction):
         "controller": {"type": "raw"},
         "quorum": {"type": "raw"},
         "diagnosis": {"type": "raw"},
+        "evidence": {"type": "raw", "default": {}},
         "between": {"type": "list", "elements": "raw", "default": []},
         "settings": {"type": "raw", "default": {}},
         "checks": {"type": "dict", "default": {}},
@@ -62,7 +65,7 @@ class ActionModule(ControllerAction):
         "dest": {"type": "path"},
     }
     results = ("controller", "diagnosis", "quorum", "settings")
-    results_of_hosts = ("probes", "fixed_by_prepare", "mended")
+    results_of_hosts = ("probes", "fixed_by_prepare", "mended", "evidence")
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         if "mended" in self._task.args:
@@ -100,6 +103,10 @@ class ActionModule(ControllerAction):
         explained = diagnosed.explain(report, diagnosis.get("hosts", ()))
         if "upgrade" in diagnosis:
             diagnosed.explain_upgrade(report, **diagnosis["upgrade"])
+        found = records.ranked(
+            {host: (each or {}).get("records") for host, each in arguments["evidence"].items()}
+        )
+        unused = evidence.add(report, found)
         if diagnosis.get("text"):
             say(f"\n{diagnosis['text']}")
         written, last = self._write(report, arguments["dest"])
@@ -108,13 +115,15 @@ class ActionModule(ControllerAction):
         told = arguments["before"]
         before = None if told is None else [(each.get("host"), each.get("id")) for each in told]
         blocks = bool(report.count(model.BLOCK))
+        if others := [*records.lines(unused, "OTHER ERRORS ON THE HOSTS")]:
+            last = "\n".join(["", *others, "", last])
         say(
             f"\n{terminal.table(report, columns(), before, blocks and not Display().verbosity)}\n{last}\n"
         )
         if explained and diagnosis.get("text"):
-            others = {row.problem["id"] for row in report.rows if row.severity == model.BLOCK}
+            blocking = {row.problem["id"] for row in report.rows if row.severity == model.BLOCK}
             journal.note_cause(
-                "\n".join([diagnosis["text"], *terminal.remainder(report, len(others) - 1)])
+                "\n".join([diagnosis["text"], *terminal.remainder(report, len(blocking) - 1)])
             )
         elif blocks:
             journal.note_cause(terminal.cause(report))

@@ -16,15 +16,19 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
     backup,
     check,
     gather,
+    objects,
     situation,
     summary,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.isolation import level
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.levels import BLOCK
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload import (
     evaluation,
     records,
     verdict,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._evidence import records as evidence
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import Options
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import LiveView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import STEP
@@ -60,7 +64,15 @@ class ActionModule(ControllerAction):
             view.lost,
             tested,
             lambda place: view.host_levels.get(place, view.check_options.levels),
+            view.missing_objects,
         )
+        failing = [
+            place
+            for place, judged in {**hosts, "": whole}.items()
+            for problem in judged.problems
+            if level(problem, view.host_levels.get(place, view.check_options.levels)) == BLOCK
+        ]
+        now = objects.present(cluster)
         options = Options(groups, task_vars["hostvars"])
         whole.add(
             backup.CHECKS,
@@ -82,6 +94,10 @@ class ActionModule(ControllerAction):
             },
             "cluster": whole.as_dict(),
             "api_server": gather.api_server(cluster),
+            "to_read": evidence.hosts_to_read(failing, groups) if failing else [],
+            "objects": None
+            if now is None
+            else {"present": now, "missing": view.missing_objects or {}},
             "etcd_names": cluster.etcd_state.names,
             "nodes": summary.nodes(cluster),
             "workload": workload and verdict.summary(workload, [*hosts.values(), whole]),

@@ -51,6 +51,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks impor
     manual_edits,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps import install
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.text import refusals
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import is_word
 
@@ -84,9 +85,10 @@ class ActionModule(ControllerAction):
         )
         if not (heads and folder):
             return {"path": None}
-        # Write state only in a cluster directory, or when adopting a cluster.
+        # Write state only in a cluster directory, when adopting a cluster, or when converge installs one.
         marks = (record.FILE, deployed.FILE)
-        if not (arguments["adopt"] or any((folder / mark).is_file() for mark in marks)):
+        is_wanted = arguments["adopt"] or install.RECORD in view.extra
+        if not (is_wanted or any((folder / mark).is_file() for mark in marks)):
             return {"path": None}
         # If kubeadm manages etcd, the inventory may have no etcd group. The control plane hosts are then the members.
         inventory = {**inventory, roles.ETCD: inventory.get(roles.ETCD) or heads}

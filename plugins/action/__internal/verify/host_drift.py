@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any, ClassVar
 
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift, objects
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Judged, Unknown
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
@@ -26,7 +26,9 @@ class ActionModule(ControllerAction):
         "probes": {"type": "raw", "required": True},
         "installed": {"type": "bool", "default": False},
         "adopt": {"type": "bool", "default": False},
+        "checked": {"type": "raw", "default": {}},
     }
+    results = ("checked",)
     results_of_hosts = ("probes",)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -49,9 +51,8 @@ class ActionModule(ControllerAction):
         changed = False
         # Write state only in a cluster directory, or when adopting a cluster.
         if folder and (arguments["adopt"] or (folder / drift.FILE).parent.is_dir()):
-            text = drift.STATE.dumps(
-                {"hosts": {host: known[host] for host in hosts if host in known}}
-            )
+            kept = {host: known[host] for host in hosts if host in known}
+            text = drift.STATE.dumps({"hosts": {**kept, **_objects(recorded or {}, arguments)}})
             stored = drift.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
             changed = stored != text
         compared = now if new else before
@@ -63,6 +64,16 @@ class ActionModule(ControllerAction):
             host: list(drift.judge(compared.get(host), now[host], is_applying)) for host in now
         }
         return {"changed": changed, **_result(found)}
+
+
+def _objects(
+    recorded: Mapping[str, drift.Settings], arguments: Mapping[str, Any]
+) -> dict[str, drift.Settings]:
+    """Return the entry with the API objects. A missing one stays in it until it is restored, or adopt accepts that."""
+    found, before = arguments["checked"].get("objects"), objects.recorded(recorded)
+    if found and (before is None or arguments["installed"] or arguments["adopt"]):
+        return objects.to_record(found["present"], {} if arguments["adopt"] else found["missing"])
+    return {} if before is None else objects.to_record({}, before)
 
 
 def _result(found: Mapping[str, Any]) -> dict[str, Any]:

@@ -24,6 +24,12 @@ attributes:
   check_mode:
     details: It prints the table and writes no file.
 options:
+  evidence:
+    description: The errors that were read from each host, or the name of the registered variable. They are added to
+      the blocking findings that they explain.
+    type: raw
+    default: {}
+    version_added: 0.5.0
   diagnosis:
     description: The result of C(k8n.cluster.cluster_check) or C(k8n.cluster.deployed_check), or the name of the
       registered variable. Its diagnosis is printed first, and replaces the findings that it explains.

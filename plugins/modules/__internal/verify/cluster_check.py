@@ -175,6 +175,18 @@ workload:
       description: The number of failed pod-to-pod probes from each node to each of its peers.
       type: dict
   sample: {status: not_run, text: "Traffic was not tested: verify ran in check mode.", failed_probes: {}}
+to_read:
+  description: The hosts whose logs may explain the blocking findings.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.5.0
+  sample: []
+objects:
+  description: The API objects for C(k8n.cluster.host_drift) to record; V(null) if they are unknown.
+  returned: success
+  type: dict
+  version_added: 0.5.0
 etcd_names:
   description: The etcd member name of each etcd host.
   type: dict

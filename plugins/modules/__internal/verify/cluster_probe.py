@@ -499,7 +499,7 @@ pause_image:
   version_added: 0.2.0
   sample: registry.example.org/pause:3.10.1
 not_loaded:
-  description: The configuration files that changed after their component started.
+  description: The configuration files that changed after their component started, with C(error) if it rejects them.
   returned: always
   type: list
   elements: dict
@@ -522,6 +522,15 @@ stored_versions:
   elements: str
   version_added: 0.5.0
   sample: [1.35.4]
+objects:
+  description:
+    - The RBAC objects, ConfigMaps, Services and workloads of the system namespaces, each with C(name) and C(creator).
+    - V(null) if they cannot be read, and without O(control_plane).
+  returned: always
+  type: list
+  elements: dict
+  version_added: 0.5.0
+  sample: [{name: DaemonSet.apps/kube-system/kube-proxy, creator: kubeadm}]
 failures:
   description: The return values that are V(null) after a timeout or an internal error, each with C(part) and C(reason).
   returned: always

@@ -21,6 +21,12 @@ extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
+  checked:
+    description: The result of C(k8n.cluster.cluster_check), or the name of the registered variable. Its API objects
+      are recorded too.
+    type: raw
+    default: {}
+    version_added: 0.5.0
   probes:
     description:
       - Per-host results of C(k8n.cluster.cluster_probe).

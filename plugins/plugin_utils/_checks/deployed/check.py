@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
@@ -27,6 +27,7 @@ from . import (
     kubelet,
     loaded,
     nodes,
+    objects,
     pods,
     readable,
     registries,
@@ -41,11 +42,12 @@ def judge(
     lost: Mapping[str, Problem],
     workload: Mapping[str, Judged] | None = None,
     levels_at: causes.LevelsAt = lambda _place: {},
+    missing: Collection[str] | None = None,
 ) -> tuple[dict[str, Judged], Judged]:
     """Return the check results of each host, and those of the cluster.
 
     `lost` maps each host that could not be probed to the problem to report. `workload` holds the results of the
-    workload test.
+    workload test. `missing` names the deleted API objects, and is None if none are recorded.
     """
     hosts = {host: Judged() for host in cluster.hosts}
     places = {**hosts, CLUSTER: Judged()}
@@ -82,6 +84,7 @@ def judge(
         judged.add((), _failure(cluster, host, "settings", "host_changed"))
     for place, judged in (workload or {}).items():
         places[place].join(judged)
+    places[CLUSTER].add(objects.CHECKS, [*objects.evaluate(cluster, missing, places.values())])
     causes.explain(places, levels_at)
     return hosts, places[CLUSTER]
 

@@ -43,6 +43,8 @@ KUBEADM_PHASES = {
     "etcd.yaml": "etcd local",
 }
 NEW, GONE = "is new", "is gone"
+# The change of a Difference whose `place` is an API object, and whose `name` is that object's creator.
+DELETED = "was deleted"
 # A host's recorded binaries and settings, as {file path: {setting name: value}}.
 Settings = Mapping[str, Mapping[str, str]]
 

@@ -11,9 +11,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.k8n.cluster.plugins.module_utils._evidence import logs
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
 
-from ..._text.outside import word
+from ..._text.outside import printable, word
+from ..._text.secrets import masked
 from ..._text.words import some
 from ..commands import playbook
 from ..model import Finding, Unknown
@@ -45,10 +47,25 @@ def stale(cluster: Cluster, host: str) -> list[str]:
     ]
 
 
+def rejected(cluster: Cluster, host: str) -> dict[str, str]:
+    """Map each component that could not start with its changed configuration to its error."""
+    listed = cluster.part(host, "not_loaded") or ()
+    return {word(each["component"]): each["error"] for each in listed if each.get("error")}
+
+
 def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     """Yield (host, finding) for components that were started before their configuration last changed."""
     for host in cluster.hosts:
-        if found := stale(cluster, host):
+        if errors := rejected(cluster, host):
+            name, error = next(iter(errors.items()))
+            message = (
+                f"{name} runs with its old configuration, and rejects the current one, so a restart or reboot would "
+                f"stop it: {printable(masked(logs.plain(error)))}"
+            )
+            fix = "Do not restart it. Correct the file, or let Kubespray rewrite it."
+            repair = playbook("plan", "-e", "k8n_repair=true", purpose="To rewrite it")
+            yield host, warn(ID, message, fix, [repair])
+        elif found := stale(cluster, host):
             message = f"The configuration changed after these components started: {some(found)}."
             fix = "Restart them. The plan has a step for that, unless a host has drifted."
             yield host, warn(ID, message, fix, [playbook("plan")])

@@ -119,7 +119,8 @@ PROBE = {
     # Any dictionary is accepted here, because _live/installed.py validates the content.
     "installed": Added({}),
     "pause_image": Added(str),
-    "not_loaded": Added([{"component": str, "source": str}]),
+    "not_loaded": Added([{"component": str, "source": str, "error": Added(str)}]),
+    "objects": Added([{"name": str, "creator": str}]),
     "config_maps": Added([{"component": str, "source": str}]),
     "stored_versions": Added(_TEXTS),
     "failures": Added([{"part": str, "reason": str}]),

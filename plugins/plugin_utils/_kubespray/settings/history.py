@@ -39,7 +39,7 @@ class History:
     def __init__(self, chosen: Chosen, recorded: Recorded | None, key: bytes | None) -> None:
         self.root, self.values, self.own = chosen.root, chosen.values, chosen.own
         self.recorded = recorded or Recorded({}, {}, {}, ())
-        self._chosen, self._key = chosen, key
+        self.chosen, self._key = chosen, key
         self.plain = chosen.digests
         self._prefix = f"{_KEYED}{self._mac('key id')[:8]}:"
         self.digests: Digests = {
@@ -61,7 +61,7 @@ class History:
             self.digests,
             [
                 show(values.raw(name), _LONGEST)
-                for name in ("kube_version", *sorted(self._chosen.others))
+                for name in ("kube_version", *sorted(self.chosen.others))
             ],
         ]
 
@@ -73,12 +73,12 @@ class History:
 
         The value is not rendered, because a password lookup in it would generate a password.
         """
-        own = self._chosen.own(host)
+        own = self.chosen.own(host)
         parts = [
             raw,
             {
                 name: own[name]
-                for name in disclosure.references(self._chosen, host, raw)
+                for name in disclosure.references(self.chosen, host, raw)
                 if name in own
             },
         ]
@@ -100,7 +100,7 @@ class History:
                 # last recorded.
                 if not keyed or (old and old not in keyed):
                     continue
-                default = self._chosen.default(name)
+                default = self.chosen.default(name)
                 if not old:
                     differs = show(self.values(host).raw(name), _LONGEST) != show(default, _LONGEST)
                     yield (
@@ -119,7 +119,7 @@ class History:
             host: {name: each for name, each in was.items() if not each.startswith(_KEYED)}
             for host, was in before.items()
         }
-        found = self._chosen.changed(plain)
+        found = self.chosen.changed(plain)
         for name, host, differs in self._secrets(before):
             if differs and host not in found.setdefault(name, []):
                 found[name].append(host)
@@ -142,24 +142,24 @@ class History:
 
     def _change(self, name: str, host: str) -> str:
         digest = self.recorded.hosts[host].get(name, "")
-        source = self._chosen.source(host, name)
+        source = self.chosen.source(host, name)
         if source:
             origin = f"set in {source.label}"
         else:
             was = self.recorded.sources.get(name, {}).get(digest)
             origin = f"no longer set{f', was in {was}' if was else ''}"
-        new = disclosure.value(self._chosen, host, name)
+        new = disclosure.value(self.chosen, host, name)
         if new is None or digest.startswith(_KEYED):
             return f"changed (value hidden; {origin})"
         if digest:
             old = self.old_value(name, host) or "(not recorded)"
         else:
-            old = _as_default(disclosure.value(self._chosen, host, name, default=True))
+            old = _as_default(disclosure.value(self.chosen, host, name, default=True))
         return f"{old} -> {new if source else _as_default(new)} ({origin})"
 
     def is_hidden(self, name: str, host: str) -> bool:
         """Return whether the variable's value must not be shown."""
-        return disclosure.value(self._chosen, host, name) is None
+        return disclosure.value(self.chosen, host, name) is None
 
     def old_value(self, name: str, host: str) -> str | None:
         """Return the variable's last deployed value as JSON, or None if it was not stored.
@@ -168,7 +168,7 @@ class History:
         """
         digest = self.recorded.hosts[host].get(name, "")
         return self.recorded.values.get(name, {}).get(
-            digest, "true" if digest == self._chosen.digest(True) else None
+            digest, "true" if digest == self.chosen.digest(True) else None
         )
 
     def text(self, hosts: Digests, installed: bool) -> str:
@@ -186,12 +186,10 @@ class History:
                 for table in (self.recorded.values, self.recorded.sources)
             )
             if self.digests[host].get(name) == digest:
-                source = self._chosen.source(host, name)
+                source = self.chosen.source(host, name)
                 label = source.label if source else None
                 value = (
-                    None
-                    if digest.startswith(_KEYED)
-                    else disclosure.value(self._chosen, host, name)
+                    None if digest.startswith(_KEYED) else disclosure.value(self.chosen, host, name)
                 )
             for table, entry in ((values, value), (sources, label)):
                 if entry is not None:

@@ -62,8 +62,10 @@ _UNRECORDED: Refusal = (
     Fix(
         "If another control node has the state files, copy its .k8n directory. Otherwise create them.",
         [
-            playbook("adopt", purpose="If the cluster is complete and has the current settings"),
-            playbook("deploy", purpose="If not"),
+            playbook(
+                "deploy", purpose="If the cluster is incomplete or lacks the current settings"
+            ),
+            playbook("adopt", purpose="To create the state files"),
         ],
     ),
 )
@@ -94,7 +96,8 @@ def propose(view: View) -> Proposal:
             made = made._replace(steps=tuple(replace(step, verifies=False) for step in made.steps))
     made, overwritten = _guarded(made, view)
     is_busy = view.release or view.begun or (view.is_applying and made.steps)
-    optional = repair.step(view.drifted) if findings.drift and not is_busy else None
+    is_wanted = findings.drift or view.missing_objects
+    optional = repair.step(view.to_repair) if is_wanted and not is_busy else None
     foreseen = [*runtimes.foreseen(made.steps, view.runtimes, view.given.confirmed)]
     if any(step.configures_cluster or step.playbook == "scale" for step in made.steps):
         # These steps begin with preflight, which would fail on the invalid settings, so show those now.
@@ -120,7 +123,7 @@ def _changes(view: View) -> model.Plan:
     cluster, given, release = view.cluster, view.given, view.release
     groups = {**view.groups, roles.ETCD: roles.etcd_members(view.groups, view.hostvars)}
     changed = view.settings.changed._replace(
-        repair=view.drifted if given.repair else None, full_run=given.full_run
+        repair=view.to_repair if given.repair else None, full_run=given.full_run
     )
     found = (view.conflicts, view.forecast, groups, view.digest, changed)
     if not (view.record and release):

@@ -25,13 +25,15 @@ from ..._files.state.store import StateError
 from ..._progress import journal
 from ..._text.words import some
 from .. import guard, model, reset, result, run, text
-from ..health import Health
+from ..health import HEALTHY, Health
 from ..maintenance import progress
 from ..options import AUTO_APPROVE
 from ..steps.install import Install
 from ..steps.rollback import Rollback
 from ..view import View
 from .proposal import Proposal
+
+_WAIT = ("Another run is changing this cluster.", "Wait until it has finished.")
 
 
 @dataclass(frozen=True)
@@ -73,6 +75,8 @@ class Review:
                 **summary,
             )
         made = left
+        if not self.arguments["apply"] and operation.is_running(folder):
+            made, proposal = _while_running(made, proposal)
         self._show(made, proposal)
         summary = result.of(
             made, findings, settings.lines, any(each.fix for each in settings.open.values())
@@ -166,16 +170,25 @@ class Review:
             *text.refusals(proposal.foreseen, "APPLY WILL STOP"),
             *guard.confirmations(settings.risks, proposal.view.given.confirmed),
         ]
-        if (now := proposal.view.situation).fix:
+        if (now := proposal.view.situation).fix and _WAIT not in made.refused:
             # Print the diagnosis without its fix if the plan shows that fix below, as a step or as a refusal.
             planned = now.diagnosis.blocks or made.steps
             self.say(f"\nDIAGNOSIS: {now.message}" if planned else f"\n{now.text}")
         times = run.times(proposal.view.folder)
-        compared = settings.changed.compared or any(
-            isinstance(each, Install) for each in made.steps
+        # converge plans the installation of a cluster without state files, and another run may be about to write them.
+        is_first = self.arguments.get("converge") and proposal.view.record is None
+        compared = (
+            settings.changed.compared or is_first or operation.is_running(proposal.view.folder)
         )
         lines = text.lines(made, times, compared, proposal.findings, review, settings.open)
         self.say("\n".join(["", *lines, *text.offer(made, proposal.optional_step), ""]))
+
+
+def _while_running(made: model.Plan, proposal: Proposal) -> tuple[model.Plan, Proposal]:
+    """Replace the refusals with the advice to wait. They describe a state that the other run is changing."""
+    if not made.refused:
+        return made, proposal
+    return made._replace(refused=(_WAIT,)), proposal._replace(findings=HEALTHY, optional_step=None)
 
 
 def _is_agreed_rollback(made: model.Plan, view: View) -> bool:

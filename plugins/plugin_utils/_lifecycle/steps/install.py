@@ -12,8 +12,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..context import RunContext
-from ..playbooks import DEPLOY, Command
+from ..playbooks import DEPLOY, Command, extra_vars
 from ..step import Step
+
+# The extra variable that makes deploy write the state files even though init has not created the directory.
+RECORD = "_k8n_record"
 
 
 class Install(Step):
@@ -22,7 +25,7 @@ class Install(Step):
     resumed_by = ""
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield [DEPLOY]
+        yield [DEPLOY, *extra_vars(**{RECORD: True})]
 
     def advice(self) -> str:
         return "The installation is unfinished. Fix the error above."

@@ -10,15 +10,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 
-from ..._checks.deployed.drift import KUBEADM_PHASES, NEW, Difference
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.system_objects import KUBEADM
+
+from ..._checks.deployed import objects
+from ..._checks.deployed.drift import DELETED, KUBEADM_PHASES, NEW, Difference
+from ..._kubespray.prediction import created
 from ..._text.words import some
 from .. import step_runs
 from ..context import PlanContext, RunContext
 from ..messages import SETTINGS_KEPT, WHOLE_RUN
-from ..playbooks import Command
-from ..step import Step
+from ..playbooks import DEPLOY, Command, extra_vars
+from ..step import OPTIONAL, Step
 
+_RUN_PHASES = "k8n.cluster.__internal.kubeadm_phases"
 # The files in which a Kubespray run repairs drift, because it rewrites them completely. It does not delete extra files,
 # or remove extra names from certificates.
 _REWRITTEN = {
@@ -31,6 +37,7 @@ _SYSCTLS = (
 )  # fmt: skip
 
 
+@dataclass(frozen=True)
 class Repair(Step):
     what = "repair"
     heading = "Repair drift on {}"
@@ -39,19 +46,27 @@ class Repair(Step):
     # Allow this step on a node that is not Ready, because the drift may be the cause.
     needs_ready_hosts = False
 
+    # The phases of kubeadm init that create deleted objects. Kubespray runs them only on a new cluster.
+    phases: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
+
     @classmethod
     def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
         requested = step(context.changed.repair or {})
         return [requested] if requested and not steps else steps
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield from step_runs.deploy(self)
+        for command in step_runs.deploy(self):
+            if command[0] == DEPLOY and self.phases:
+                yield [_RUN_PHASES, *extra_vars(_k8n_phases=self.phases)]
+            yield command
 
     def advice(self) -> str:
         return SETTINGS_KEPT
 
 
 def _is_repairable(difference: Difference) -> bool:
+    if difference.change == DELETED:
+        return True
     if difference.change == NEW:
         return bool(difference.name) and difference.file in _REWRITTEN - {"programs"}
     return difference.file in _REWRITTEN or difference.name.startswith(_SYSCTLS)
@@ -65,6 +80,12 @@ def step(drifted: Mapping[str, Sequence[Difference]]) -> Step | None:
         return None
     effects = [WHOLE_RUN, "Manual edits are overwritten, and the services that read them restart."]
     variables = {}
+    deleted = [each for _host, each in repaired if each.change == DELETED]
+    phases = {created.phase(each.place): None for each in deleted if each.name.startswith(KUBEADM)}
+    if deleted:
+        effects.append(
+            f"These objects are created again: {some(objects.title(each.place) for each in deleted)}."
+        )
     if any(each.file in KUBEADM_PHASES for _host, each in repaired):
         variables["upgrade_cluster_setup"] = True
         effects.append("The control plane restarts on all its hosts at once: expect API downtime.")
@@ -72,4 +93,6 @@ def step(drifted: Mapping[str, Sequence[Difference]]) -> Step | None:
         effects.append(
             f"This step may not repair the following drift, which then becomes the new baseline: {some(others)}."
         )
-    return Repair(tuple(dict(repaired)), "cluster", variables, {}, tuple(effects))
+    return Repair(
+        tuple(dict(repaired)), "cluster", variables, {}, tuple(effects), phases=tuple(phases)
+    )

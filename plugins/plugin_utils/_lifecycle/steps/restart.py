@@ -33,6 +33,8 @@ class Restart(Step):
         # Do not restart if there is drift: that would load an unreviewed manual edit.
         if steps or not stale or context.changed.drifted:
             return steps
+        if any(loaded.rejected(cluster, host) for host in stale):
+            return steps
         names = [*{each: None for found in stale.values() for each in found}]
         effects = [f"These restart, one host at a time: {some(names)}."]
         if len(cluster.control_plane) == 1 and any(

@@ -7,7 +7,7 @@
 
 """Known failures of components that did not start or respond.
 
-The task's output rarely shows why, so the fixes tell the user which logs to read.
+A failure needs no entry if the evidence from the hosts explains it; see _execution/failed_run.py.
 """
 
 from __future__ import annotations
@@ -23,15 +23,6 @@ from .model import PREFLIGHT, VERIFY, Known, journal
 # A pattern for the name of the Kubespray task that waits for the control plane nodes to be Ready. That task runs only
 # if kubeadm has run before.
 NODES_READY = r"wait for new control plane nodes to be ready"
-_API_LOG = Fix(
-    "Read the logs of the API server and the kubelet, and check that etcd is healthy.",
-    [
-        on_control_plane(
-            'crictl logs --tail 50 "$(crictl ps -a -q --latest --name kube-apiserver)"'
-        ),
-        on_control_plane("journalctl -u kubelet -n 50 --no-pager"),
-    ],
-)
 _JOIN = (
     "The host timed out while joining the cluster.",
     Fix(
@@ -58,32 +49,6 @@ TABLE = (
             [journal("'etcd*'")],
         ),
         task=r"etcd.*healthy|wait for etcd(-events)? up",
-    ),
-    Known(
-        r"Job for etcd(-events)?\.service failed|Unable to (re)?start service etcd",
-        "etcd did not start.",
-        Fix(
-            "Read the etcd log. A member also fails to start if it cannot reach a quorum on port 2380.",
-            [journal("'etcd*'")],
-        ),
-    ),
-    Known(
-        r"(Job for|Unable to (re)?start service) (containerd|crio|docker|cri-dockerd)\b|(containerd"
-        r"|crio)\.sock.*(connection refused|no such file|deadline exceeded)",
-        "The container runtime is not running.",
-        Fix(
-            "Read the container runtime's log.",
-            [on_host("journalctl -u containerd -u crio -u docker -u cri-dockerd -n 50 --no-pager")],
-        ),
-    ),
-    Known(
-        r"kubelet is not (running|healthy)|failed while waiting for the kubelet to start|(Unable to"
-        r"|Failed to) (re)?start (service )?kubelet|Job for kubelet\.service failed",
-        "The kubelet did not start or is unhealthy.",
-        Fix(
-            "Read the kubelet log. Common causes are enabled swap and a wrong cgroup driver.",
-            [journal("kubelet")],
-        ),
     ),
     Known(
         r"\bNode with name .* already exists in the cluster",
@@ -140,32 +105,6 @@ TABLE = (
         ),
     ),
     Known(
-        r"waiting for file \S*flannel/subnet\.env",
-        "The kube-flannel pod on this host has not written subnet.env.",
-        Fix(
-            "Read the pod's events and log.",
-            [
-                on_control_plane("kubectl -n kube-system describe pods -l app=flannel"),
-                on_control_plane(
-                    "kubectl -n kube-system logs -l app=flannel --all-containers --prefix --ignore-errors"
-                ),
-            ],
-        ),
-    ),
-    Known(
-        r"waiting for the control plane to start|couldn't initialize a Kubernetes cluster"
-        r"|timed out waiting for the condition|^rc: 124$",
-        "The Kubernetes API server did not become ready in time.",
-        _API_LOG,
-        task=r"initialize first|wait for.*api-?server|kubeadm \| upgrade",
-    ),
-    Known(
-        "",
-        "The Kubernetes API server did not become ready in time.",
-        _API_LOG,
-        task=r"wait for.*api-?server|check api is up",
-    ),
-    Known(
         r"connection to the server \S+ was refused|Unable to connect to the server: (dial|EOF|context"
         r"|net/http)|dial tcp \S+:(?!2379)\d+: (connect: (connection refused|no route)|i/o timeout)",
         "The Kubernetes API server is unreachable at the address above.",
@@ -187,53 +126,11 @@ TABLE = (
     ),
     Known(
         "",
-        "The Cilium pods did not become ready.",
-        Fix(
-            "Read the pods' events and logs.",
-            [
-                on_control_plane("kubectl -n kube-system describe pods -l k8s-app=cilium"),
-                on_control_plane(
-                    "kubectl -n kube-system logs -l k8s-app=cilium --all-containers --prefix --ignore-errors"
-                ),
-            ],
-        ),
-        task=r"Cilium \| Wait for pods",
-    ),
-    Known(
-        "",
-        "The kube-router pods did not become ready.",
-        Fix(
-            "Read the pods' events and logs.",
-            [
-                on_control_plane("kubectl -n kube-system describe pods -l k8s-app=kube-router"),
-                on_control_plane(
-                    "kubectl -n kube-system logs -l k8s-app=kube-router --all-containers --prefix --ignore-errors"
-                ),
-            ],
-        ),
-        task=r"Wait for kube-router pods",
-    ),
-    Known(
-        "",
-        "The scheduler or the controller manager did not become healthy.",
-        Fix(
-            "Read the container's log, and check any extra arguments that you set for it.",
-            [on_host("crictl ps -a --name 'kube-scheduler|kube-controller-manager'")],
-        ),
-        task=r"wait for kube-(scheduler|controller-manager)",
-    ),
-    Known(
-        "",
         "Volumes are still attached to the node.",
         Fix(
             "Check the CSI driver of the remaining attachments.",
             [on_control_plane("kubectl get volumeattachments")],
         ),
         task=r"Wait until Volumes will be detached",
-    ),
-    Known(
-        r"error execution phase",
-        "kubeadm failed in the phase named above. The error does not match a known cause.",
-        "Read kubeadm's error above.",
     ),
 )

@@ -153,16 +153,26 @@ def test_apply_runs_only_a_saved_plan_that_is_up_to_date(directory: Path) -> Non
     assert "STEP" not in changed.stdout
 
 
-def test_converge_needs_state_files_and_then_only_its_option_for_approval(directory: Path) -> None:
+def test_converge_installs_only_on_blank_hosts_and_applies_only_with_approval(
+    directory: Path,
+) -> None:
     (directory / "converge.yml").write_text(play(True, converge=True))
     inventory, state = directory / "hosts.ini", directory / ".k8n"
     approved = ("-e", "k8n_auto_approve=true")
-    hosts = json.loads(RECORDED.read_text(encoding="utf-8"))["groups"]
-    members = {
-        group: tuple(deployed.Member(name, name[5:].replace("-", ".")) for name in hosts[group])
-        for group in ("kube_control_plane", "etcd", "all")
-    }
-    RECORD
+    recorded = json.loads((directory / "recorded.json").read_text())
+    groups = recorded["recorded"]["groups"]
+    blank = run(directory, "converge.yml", "--check").stdout
+    assert "1. Install the cluster on" in blank
+
+    for host in groups["kube_control_plane"]:
+        found = {"control_plane": True, "initialized": True, "network": True, "fingerprints": {}}
+        recorded["recorded"]["whole"][host]["installed"] = found
+    (directory / "installed.json").write_text(json.dumps(recorded))
+    unrecorded = run(directory, "converge.yml", "-e", "@installed.json", *approved)
+    assert unrecorded.returncode == 2 and "k8n.cluster.adopt" in unrecorded.stdout
+
+    addresses = {name: name[5:].replace("-", ".") for name in groups["kube_node"]}
+    (directory / deployed.FILE).write_text(deployed.of_groups(groups, addresses).text())
     inventory.write_text(
         f"{inventory.read_text()}[kube_node]\n{NEW} ip=10.107.32.99 ansible_host=192.0.2.1\n"
     )

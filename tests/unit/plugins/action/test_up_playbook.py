@@ -106,7 +106,7 @@ def test_up_runs_site_yml_in_the_new_cluster_directory_and_returns_its_exit_code
     assert "with its own status" in done.stdout
     assert "\nnode-10-1-1-2  10.1.1.2  control plane, etcd, worker\n" in done.stdout
     # The suggested resume command must be the `up` command that the user typed, which works from the current directory.
-    (again,) = re.findall(r"^TO GO ON.*:\n  (.*)$", done.stdout, re.M)
+    (again,) = re.findall(r"^To (?:retry|resume), .*:\n  (.*)$", done.stdout, re.M)
     assert again.endswith(
         " k8n.cluster.up -e k8n_nodes=10.1.1.2-3 -e k8n_known_hosts=keys -u admin"
     )
@@ -253,7 +253,7 @@ def test_upstream_dns_servers_is_written_only_for_a_new_cluster_that_does_not_se
     written = [
         yaml.safe_load(path.read_text()) for path in tmp_path.glob("cluster/group_vars/all/*")
     ]
-    assert "TO GO ON" in after_the_recap(output)
+    assert "To resume" in after_the_recap(output)
     assert written == [{"upstream_dns_servers": ["192.0.2.53"]}] * is_written
 
 
@@ -273,7 +273,7 @@ def test_input_error_and_retry_command_are_printed_after_the_play_recap(tmp_path
     end = after_the_recap(done.stdout)
     assert done.returncode == 2
     assert end.startswith("FAILED.\n- k8n_nods: "), done.stdout
-    assert re.search(r"\nTO GO ON.*:\n  .* k8n.cluster.up -e ", end)
+    assert re.search(r"\nTo (?:retry|resume), .*:\n  .* k8n.cluster.up -e ", end)
     assert done.stdout.count("did you mean k8n_nodes?") == 1
     assert "listed above" not in done.stdout.removesuffix(end)
     assert "s3cret-word" not in done.stdout
@@ -285,8 +285,8 @@ def test_summary_of_a_failed_deployment_is_printed_after_the_play_recap(tmp_path
     assert done.returncode == 2
     assert end.startswith("FAILED"), done.stdout
     assert "with its own status" in end
-    assert end.splitlines()[-2].startswith("TO GO ON")
-    assert done.stdout.count("TO GO ON") == 1
+    assert end.splitlines()[-2].startswith("To retry")
+    assert done.stdout.count("To retry") == 1
 
 
 def test_summary_of_a_successful_deployment_is_printed_after_the_play_recap(tmp_path):
@@ -306,7 +306,7 @@ def test_up_reports_a_failure_if_site_yml_has_a_syntax_error(tmp_path):
 def test_input_error_is_printed_by_the_failing_task_with_a_custom_stdout_callback(tmp_path):
     output = up(tmp_path, "-e", "k8n_nods=x", ANSIBLE_STDOUT_CALLBACK="minimal").stdout
     assert "did you mean k8n_nodes?" in output.partition("localhost | FAILED!")[0]
-    assert "TO GO ON" not in output
+    assert "To retry" not in output
 
 
 def encrypted(text: str) -> str:

@@ -162,34 +162,10 @@ REAL = (
         *SWAP,
         "A Kubespray assertion failed.",
     ),
-    (
-        "non-zero return code\nrc: 1\nstderr: [kubelet-check] The kubelet is not healthy after 4m0.0s",
-        *KUBEADM,
-        "The kubelet did not start",
-    ),
     # Lines that kubeadm always prints (the kubelet check, the disabled unit) must not be taken for the cause.
-    (
-        "non-zero return code\nrc: 1\nstderr: \t[WARNING Service-Kubelet]: kubelet service is not enabled, please run"
-        " 'systemctl enable kubelet.service'\nerror: error execution phase wait-control-plane: failed while waiting for"
-        " the control plane to start: kube-apiserver check failed at https://10.0.0.1:6443/livez\n"
-        "stdout: [kubelet-check] The kubelet is healthy after 501.3ms",
-        *KUBEADM,
-        "The Kubernetes API server did not become ready",
-    ),
-    ("non-zero return code\nrc: 124", *KUBEADM, "The Kubernetes API server did not become ready"),
     ("non-zero return code\nrc: 124", *JOIN, "The host timed out while joining"),
     # A mirror on localhost:8080 must not be mistaken for kubectl without a kubeconfig.
     ("HTTP Error 404: Not Found http://localhost:8080/x", *DOWNLOAD, "The server responded"),
-    (
-        f"Status code was -1 and not [200]: Request failed: <{OPENING} error [Errno 111] Connection refused>",
-        *APISERVER,
-        "The Kubernetes API server did not become ready",
-    ),
-    (
-        "non-zero return code\nrc: 1\nstderr: error: error execution phase upload-certs: cannot encrypt the secret",
-        *KUBEADM,
-        "kubeadm failed in the phase",
-    ),
     (
         'error execution phase kubelet-start: a Node with name "node2" and status "Ready" already exists in the'
         " cluster. You must delete the existing Node or change the name of this new joining Node",
@@ -344,8 +320,6 @@ REAL = (
     ("etcdserver: request timed out", *FLANNEL, "etcd cannot process"),
     ("invalid ownership metadata; label validation error", *FLANNEL, "Helm found"),
     ("spec.selector: field is immutable", *FLANNEL, "The manifest changes"),
-    ("Job for etcd.service failed", *ANY, "etcd did not start"),
-    ("Unable to start service containerd", *ANY, "The container runtime"),
     ("could not find a JWS signature in the cluster-info ConfigMap", *JOIN, "The bootstrap token"),
     ('configmaps "cluster-info" is forbidden', *JOIN, "The API server denies"),
     (
@@ -354,10 +328,6 @@ REAL = (
         "kubeadm got no response",
     ),
     ("Timeout when waiting for file /etc/cni/net.d/calico-kubeconfig", *CALICO, "The calico-node"),
-    ("Timeout when waiting for file /run/flannel/subnet.env", *FLANNEL, "The kube-flannel"),
-    ("", "Cilium | Wait for pods to run", KUBESPRAY, "The Cilium pods"),
-    ("", "Kube-router | Wait for kube-router pods to be ready", KUBESPRAY, "The kube-router"),
-    ("", "Control plane | wait for kube-scheduler", KUBESPRAY, "The scheduler"),
     ("", "Remove-node | Wait until Volumes will be detached from the node", KUBESPRAY, "Volumes"),
 )
 

@@ -80,14 +80,14 @@ def test_start_at_task_is_suggested_only_for_a_unique_name_with_no_skipped_depen
 
 def test_suggested_resume_command_is_the_original_command_by_default() -> None:
     assert resume.advice("ansible-playbook site.yml -b", False, ONE_OF_TWO) == [
-        "TO GO ON, fix the error above, then run:",
+        "To retry, fix the error above, then run:",
         "  ansible-playbook site.yml -b",
     ]
 
 
 def test_resume_hint_explains_that_masked_secrets_must_be_filled_in() -> None:
     assert resume.advice("ansible-playbook x.yml", True, ONE_OF_TWO) == [
-        "TO GO ON, fix the error above, then run:",
+        "To retry, fix the error above, then run:",
         "  ansible-playbook x.yml",
         "  HIDDEN hides a value that may be a secret: replace it with the real value.",
     ]
@@ -96,7 +96,7 @@ def test_resume_hint_explains_that_masked_secrets_must_be_filled_in() -> None:
 def test_resume_command_adds_limit_and_start_at_task_if_they_are_safe() -> None:
     lines = resume.advice("ansible-playbook x.yml", False, ONE_OF_TWO, limit=True, start=True)
     assert lines == [
-        "TO GO ON, fix the error above, then run:",
+        "To retry, fix the error above, then run:",
         "  ansible-playbook x.yml --limit node2 --start-at-task 'Run it'",
         "  The other hosts are done, and no task depends on another host.",
         "  Later tasks do not depend on the skipped ones.",
@@ -112,7 +112,7 @@ def test_resume_command_has_no_limit_option_if_all_hosts_failed() -> None:
 
 def test_resume_hint_after_ctrl_c_does_not_ask_to_fix_an_error() -> None:
     lines = resume.advice("x", False, Failed([], others=True, task=""), limit=True)
-    assert lines[:2] == ["TO GO ON, run:", "  x"]
+    assert lines[:2] == ["To resume, run:", "  x"]
 
 
 NOT_READY = Failed(

@@ -64,7 +64,7 @@ def test_failure_summary_names_only_failed_and_unreachable_hosts() -> None:
     state.failed["node2"] = "Task b"
     state.unreachable["node10"] = "Task c"
     state.first_failed_at = 2
-    (head, kind), (rest, _kind) = closing(state, count, LOG, ["TO GO ON, run:", "  x"])
+    (head, kind), (rest, _kind) = closing(state, count, LOG, ["To resume, run:", "  x"])
     assert kind == "bad"
     assert head == (
         "\nFAILED after 1:07, first failure at task 2 of 3: 1 failed, 1 unreachable of 3\nhosts; 3 changes on 2 hosts."
@@ -72,7 +72,7 @@ def test_failure_summary_names_only_failed_and_unreachable_hosts() -> None:
     assert rest.startswith(
         "\nWHERE IT FAILED\n  node10  unreachable at Task c\n  node2   failed at Task b, 1 change\n\nFull log"
     )
-    assert rest.endswith("\n\nFull log: /prod/logs/a.log\n\nTO GO ON, run:\n  x")
+    assert rest.endswith("\n\nFull log: /prod/logs/a.log\n\nTo resume, run:\n  x")
 
 
 def test_summary_highlights_that_all_hosts_are_unreachable() -> None:
@@ -115,7 +115,8 @@ def failed_screen(cause, recent=()):
     state, count = ran()
     state.failed, state.cause = {f"node{number}": "Task b" for number in range(300)}, cause
     return "\n".join(
-        text for text, _kind in closing(state, count, LOG, ["TO GO ON, run:", "  x"], recent=recent)
+        text
+        for text, _kind in closing(state, count, LOG, ["To resume, run:", "  x"], recent=recent)
     )
 
 

@@ -1,0 +1,47 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Print the evidence of a failed run. Ansible loads this with any playbook of the directory above."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible import constants as C
+from ansible.plugins.callback import CallbackBase
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.failed_run import FailedRun
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import journal
+
+
+class CallbackModule(CallbackBase):
+    """Passes the events to FailedRun."""
+
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "aggregate"
+    CALLBACK_NAME = "k8n_evidence"
+    CALLBACK_NEEDS_ENABLED = False
+
+    def __init__(self) -> None:
+        super().__init__()
+        # The progress callback does the same by itself, before it prints its summary.
+        self.disabled = C.DEFAULT_STDOUT_CALLBACK == "k8n.cluster.progress"
+        self._run = FailedRun()
+
+    def set_play_context(self, play_context: Any) -> None:
+        self._run.play_started(play_context)
+
+    def v2_runner_on_ok(self, result: Any) -> None:
+        self._run.succeeded(result)
+
+    def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
+        self._run.failed(result, ignore_errors)
+
+    def v2_playbook_on_stats(self, stats: Any) -> None:
+        text = self._run.explain().text
+        if not text and stats.failures and (of_child := journal.evidence()):
+            text = f"ERRORS ON THE HOSTS when the step failed\n{of_child}"
+        if text.strip():
+            # The output of another callback may be meant for a program.
+            is_for_people = C.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default")
+            self._display.display(text.lstrip("\n"), stderr=not is_for_people)

@@ -1,0 +1,51 @@
+#!/usr/bin/python
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: host_evidence
+short_description: Read the errors on a host that may explain a failure (building block)
+version_added: 0.5.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - Reads the failed units, the logs and events of the pods in C(kube-system), the kernel log and the disks, for at most
+    eight seconds. Only the events need an API server. This module must run as root.
+  - The action plugin supplies Kubespray's directories, validates the result and masks the secrets in it.
+extends_documentation_fragment:
+  - k8n.cluster.attributes
+  - k8n.cluster.places.login
+  - k8n.cluster.building_block
+"""
+
+EXAMPLES = r"""
+- name: Read the errors on the host
+  k8n.cluster.__internal.evidence.host_evidence:
+  become: true
+"""
+
+RETURN = r"""
+records:
+  description: The errors and their sources. The format is private.
+  returned: success
+  type: list
+  elements: dict
+  sample: []
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation import Host
+from ansible_collections.k8n.cluster.plugins.module_utils._evidence.collect import collect
+
+
+def main() -> None:
+    module = AnsibleModule(argument_spec=LOGIN, supports_check_mode=True)
+    module.exit_json(changed=False, records=collect(Host(module.params)))
+
+
+if __name__ == "__main__":
+    main()

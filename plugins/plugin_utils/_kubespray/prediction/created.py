@@ -1,0 +1,67 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Decide which API objects the installed Kubespray, and the kubeadm that it runs, create with the current settings."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.system_objects import KUBEADM
+
+from ..reach import Roles
+from ..settings.values import Values
+from . import writes
+from .conditions import prepared
+from .rendering import Renderer
+
+# Each row: (parts of an object's name, the phase of kubeadm init that creates it). The last row takes the rest.
+_PHASES = (
+    (("kube-proxy", "node-proxier"), "addon kube-proxy"),
+    (("coredns", "kube-dns"), "addon coredns"),
+    (("kubeadm-config", "kubelet-config"), "upload-config all"),
+    (("kubeadm-certs",), "upload-certs"),
+    (("",), "bootstrap-token"),
+)
+
+
+def phase(name: str) -> str:
+    """Return the phase that creates an object of kubeadm."""
+    return next(found for parts, found in _PHASES if any(part in name for part in parts))
+
+
+def expected(objects: Mapping[str, str], roles: Roles, values: Values) -> dict[str, str]:
+    """Return those of `objects`, by creator, that a run would create. `values` are a control plane host's variables.
+
+    Raises KubesprayError.
+    """
+    is_applied = any(not creator.startswith(KUBEADM) for creator in objects.values())
+    rendered = writes.find(roles, [values], set()).objects if is_applied else ()
+    renderer = Renderer(roles.index, prepared(roles.index, values))
+    skipped = str(values.get("kubeadm_init_phases_skip"))
+
+    def is_deleted(name: str) -> bool:
+        kind, _namespace, own = [*name.split("/", 2), "", ""][:3]
+        words = {"delete", kind.partition(".")[0].lower(), own}
+        tasks = (
+            task
+            for task in roles.playbook.tasks
+            if words <= {*str(task.entry.get("command")).split()}
+        )
+        return any(map(renderer.may_run, tasks))
+
+    def is_expected(name: str, creator: str) -> bool:
+        if not creator.startswith(KUBEADM):
+            return name in rendered
+        # kubeadm needs the objects of upload-certs only while a control plane host joins, and creates them then.
+        return (
+            phase(name) != "upload-certs"
+            and phase(name).replace(" ", "/") not in skipped
+            and not is_deleted(name)
+        )
+
+    return {name: creator for name, creator in objects.items() if is_expected(name, creator)}
