@@ -240,7 +240,8 @@ def test_firewall_commands_printed_by_preflight_unblock_the_cluster_traffic(fire
     fix = output.partition("Allow this traffic")[2]
     ssh(re.search(r"^( *)Run on .* as root:\n((?:\1  .*\n)+)", fix, re.MULTILINE)[2])
 
-    assert_only_open(CLUSTER)
+    # The VM has Kubespray's default IPVS mode, in which the fix also opens the NodePort range.
+    assert_only_open(CLUSTER | {"NodePort"})
     assert preflight()[1]["firewall_active"] == "passed"
 
 

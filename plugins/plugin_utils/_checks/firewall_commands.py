@@ -75,6 +75,13 @@ def commands(
             )
 
 
+def for_range(where: Place, flow: Flow) -> Iterator[str]:
+    """Yield the commands that open the port range of `flow` to any source."""
+    separator = ":" if where.tool in (UFW, IPTABLES) else "-"
+    ports = f"{flow.port}{separator}{flow.last_port}" if flow.last_port > flow.port else flow.port
+    yield from _COMMANDS[where.tool](where, flow.protocol, [str(ports)], ())
+
+
 def for_pods(where: Place, flow: Flow) -> Iterator[str]:
     """Yield the firewall commands that allow `flow`, a connection to or from pods.
 

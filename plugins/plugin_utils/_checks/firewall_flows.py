@@ -14,6 +14,7 @@ import ipaddress
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._firewall.model import parse_ports
 from ansible_collections.k8n.cluster.plugins.module_utils._host.packet import (
     FORWARD,
     INPUT,
@@ -28,6 +29,7 @@ from .model import Host
 # IPv4 and IPv6.
 KERNEL_PLUGINS = ("calico", "flannel", "kube-router")
 NODE_DNS = "pods to nodelocaldns"
+NODE_PORTS, DEFAULT_NODE_PORTS = "kube_apiserver_node_port_range", "30000-32767"
 # An arbitrary port that represents workload traffic.
 _WORKLOAD_PORT = 8080
 
@@ -35,7 +37,8 @@ _WORKLOAD_PORT = 8080
 class Flow(NamedTuple):
     """A connection that the firewall must allow.
 
-    `source` and `destination` are a pod or Service subnet, or empty for a host.
+    `source` and `destination` are a pod or Service subnet, or empty for a host. `last_port` is set only for the
+    NodePort range, which starts at `port`; that first port is tested for the whole range.
     """
 
     name: str
@@ -46,10 +49,11 @@ class Flow(NamedTuple):
     source: str = ""
     destination: str = ""
     dnat: bool = False
+    last_port: int = 0
 
     @property
     def between_hosts(self) -> bool:
-        return not self.source and not self.destination
+        return not (self.source or self.destination or self.last_port)
 
 
 def network_of(host: Host) -> Mapping[str, Any]:
@@ -76,6 +80,7 @@ def flows(host: Host) -> list[Flow]:
     primary = 6 if network_of(host).get("ipv4") is False else 4
     found = list(_between_hosts(host, primary))
     if runs_pods(host):
+        found += _node_ports(host)
         for version, pods in subnets(host, "pods").items():
             found += _of_pods(host, version, pods)
             if version == primary:
@@ -102,6 +107,22 @@ def _between_hosts(host: Host, primary: int) -> Iterator[Flow]:
 def _uses_ipvs(host: Host) -> bool:
     network = network_of(host)
     return network.get("proxy_mode") == "ipvs" and network.get("kube_proxy") is not False
+
+
+def _node_ports(host: Host) -> Iterator[Flow]:
+    """Yield the NodePort range of a worker in IPVS mode.
+
+    IPVS receives a packet only after the input chain has accepted it. In the other modes, kube-proxy rewrites the
+    destination first, so the packet is forwarded like other traffic to pods.
+    """
+    if not (host.is_node and _uses_ipvs(host)):
+        return
+    given = host.variables.get(NODE_PORTS, DEFAULT_NODE_PORTS)
+    # An invalid range is a finding of setting_invalid.
+    for protocol, first, last in parse_ports([f"{given}/tcp", f"{given}/udp"], NODE_PORTS, []):
+        for version in subnets(host, "services"):
+            name = f"{first}-{last}/{protocol} (NodePorts)"
+            yield Flow(name, version, protocol, first, last_port=last)
 
 
 def _of_pods(host: Host, version: int, pods: str) -> Iterator[Flow]:

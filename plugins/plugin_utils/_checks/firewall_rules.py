@@ -7,7 +7,7 @@
 
 """Compute the firewall rules that the prepare role adds.
 
-They allow the connections that the check firewall_active requires, and the NodePort range.
+They allow the connections that the check firewall_active requires, and the NodePort range in every proxy mode.
 """
 
 from __future__ import annotations
@@ -23,10 +23,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._firewall.model import
 from ansible_collections.k8n.cluster.plugins.module_utils._host.packet import Address
 
 from .._text.outside import address
-from .firewall_flows import flows, network_of, runs_pods, subnets
+from .firewall_flows import DEFAULT_NODE_PORTS, NODE_PORTS, flows, network_of, runs_pods, subnets
 from .model import Host
-
-_NODE_PORTS, _DEFAULT_NODE_PORTS = "kube_apiserver_node_port_range", "30000-32767"
 
 
 def rules(host: Host, sources: Sequence[str], public_ports: Sequence[str]) -> dict[str, Any]:
@@ -45,11 +43,11 @@ def rules(host: Host, sources: Sequence[str], public_ports: Sequence[str]) -> di
         )
     elif runs_pods(host):
         parse_subnets(network_of(host).get("pods") or [""], "kube_pods_subnets", errors)
-        node_ports = host.variables.get(_NODE_PORTS, _DEFAULT_NODE_PORTS)
+        node_ports = host.variables.get(NODE_PORTS, DEFAULT_NODE_PORTS)
         ports += [f"{node_ports}/tcp", f"{node_ports}/udp"]
-        if not parse_ports(ports[-1:], _NODE_PORTS, []):
+        if not parse_ports(ports[-1:], NODE_PORTS, []):
             errors.append(
-                f"{_NODE_PORTS} is {node_ports!r}; expected a range such as {_DEFAULT_NODE_PORTS}."
+                f"{NODE_PORTS} is {node_ports!r}; expected a range such as {DEFAULT_NODE_PORTS}."
             )
     if errors:
         raise FirewallError(" ".join(errors))

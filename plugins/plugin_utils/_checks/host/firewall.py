@@ -104,10 +104,18 @@ def _finding(tool: str, dropped: Sequence[_Dropped], host: Host) -> Finding:
         name if 4 in found else f"{name} over IPv6" for name, found in versions.items()
     )
     by = "; ".join(dict.fromkeys(each.by for each in dropped))
+    if all(each.flow.last_port for each in dropped):
+        return warn(
+            "firewall_active",
+            f"{tool} on this host drops {listed}. In IPVS mode, no NodePort of this host is reachable unless the "
+            f"firewall allows it. Dropped by {by}.",
+            _fix(tool, dropped),
+        )
     message = (
         f"{tool} on this host drops traffic that the cluster needs: {listed}. Dropped by {by}."
     )
-    if any(_is_certain(each, network_of(host)) for each in dropped):
+    # A closed NodePort range never blocks: the cluster works without it, and it may be closed on purpose.
+    if any(_is_certain(each, network_of(host)) for each in dropped if not each.flow.last_port):
         return block("firewall_active", message, _fix(tool, dropped))
     return warn(
         "firewall_active",
@@ -144,9 +152,16 @@ def _fix(tool: str, dropped: Sequence[_Dropped]) -> Fix:
         ports = [(flow.protocol, flow.port) for flow in found if flow.between_hosts]
         lines += firewall_commands.commands(place, ports)
         for flow in found:
-            if (flow.protocol, flow.port) not in ports or flow.hook == FORWARD:
+            if flow.last_port:
+                lines += firewall_commands.for_range(place, flow)
+            elif (flow.protocol, flow.port) not in ports or flow.hook == FORWARD:
                 lines += firewall_commands.for_pods(place, flow)
     text = "Allow this traffic in the host's firewall."
+    if any(each.flow.last_port for each in dropped):
+        text += (
+            " The rules for the NodePort range allow any source. In IPVS mode, the ports of LoadBalancer Services and "
+            "external IPs need rules too."
+        )
     if tool in (UFW, FIREWALLD):
         text += f" To add these rules automatically in prepare and deploy, set prepare_firewall to {tool}."
     fix = firewall_commands.fix(text, by_place, lines)

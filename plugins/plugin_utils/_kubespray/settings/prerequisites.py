@@ -36,6 +36,7 @@ PER_HOST = (
     *_OF_KUBE_VIP,
     "macvlan_interface",
     "kube_apiserver_bind_address",
+    "kube_apiserver_node_port_range",
     "kube_resolv_conf",
     "containerd_static_binary",
     "ntp_package",

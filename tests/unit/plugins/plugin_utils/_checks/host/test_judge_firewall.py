@@ -167,6 +167,70 @@ def test_firewall_that_opens_the_ports_but_drops_pod_traffic_blocks_in_ipvs_mode
     assert lines(problem) == [f"ufw allow from {PODS}", f"ufw route allow from {PODS}"]
 
 
+WORKER = ("k8s_cluster", "kube_node")
+ALL_BUT_NODE_PORTS = KUBE_PROXY + FLANNEL + OPEN_PORTS + FROM_PODS
+
+
+def test_closed_node_ports_warn_in_ipvs_mode_until_the_suggested_rules_are_added():
+    host = node(WORKER, {"kube_apiserver_node_port_range": "20000-21000"})
+    (problem,) = judged(host, iptables=table(ALL_BUT_NODE_PORTS, "DROP"))
+    assert problem["severity"] == "warn"
+    assert "drops 20000-21000/tcp (NodePorts), 20000-21000/udp (NodePorts)." in problem["message"]
+    assert lines(problem) == [
+        f"iptables -I INPUT -p {each} -m multiport --dports 20000:21000 -j ACCEPT"
+        for each in ("tcp", "udp")
+    ]
+    added = "".join(f"{each.replace('iptables -I', '-A')}\n" for each in lines(problem))
+    assert judged(host, iptables=table(added + ALL_BUT_NODE_PORTS, "DROP")) == []
+
+
+@pytest.mark.parametrize(
+    ("rulesets", "line"),
+    [
+        ({"iptables": ufw()}, "ufw allow proto udp to any port 30000:32767"),
+        (
+            {"nftables": FIREWALLD},
+            "firewall-cmd --permanent --zone=public --add-port=30000-32767/udp",
+        ),
+        (
+            {"nftables": nft("input")},
+            "nft insert rule inet own c udp dport '{ 30000-32767 }' accept",
+        ),
+    ],
+    ids=["ufw", "firewalld", "nftables"],
+)
+def test_fix_for_a_closed_firewall_also_opens_the_node_ports_in_ipvs_mode(rulesets, line):
+    (problem,) = judged(node(WORKER), **rulesets)
+    assert problem["severity"] == "block"
+    assert line in lines(problem)
+
+
+def test_node_ports_are_checked_for_each_ip_family():
+    (problem,) = judged(node(WORKER, **DUAL), iptables=table(), ip6tables=table("", "DROP"))
+    assert "30000-32767/tcp (NodePorts) over IPv6" in problem["message"]
+
+
+@pytest.mark.parametrize(
+    "host",
+    [
+        node(WORKER, proxy_mode="iptables"),
+        node(WORKER, proxy_mode="nftables"),
+        node(WORKER, kube_proxy=False),
+        node(WORKER, {"kube_apiserver_node_port_range": "1; reboot"}),
+        node(),
+    ],
+    ids=["iptables", "nftables", "no kube-proxy", "invalid range", "not a worker"],
+)
+def test_node_ports_need_an_input_rule_only_on_a_worker_in_ipvs_mode(host):
+    assert judged(host, iptables=table(ALL_BUT_NODE_PORTS, "DROP")) == []
+
+
+def test_prepare_opens_the_node_port_range_once_in_ipvs_mode():
+    assert rules(node(WORKER), [], [])["ports"] == [
+        "10250/tcp", "4789/udp", "30000-32767/tcp", "30000-32767/udp",
+    ]  # fmt: skip
+
+
 def test_ports_are_still_reported_closed_if_the_firewall_allows_only_the_pod_subnet():
     (problem,) = judged(node(), iptables=ufw(FROM_PODS + FLANNEL))
 
