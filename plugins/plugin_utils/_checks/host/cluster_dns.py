@@ -34,7 +34,12 @@ _MISSING, _FORWARDING, _UNREACHABLE = (
 )
 CHECKS = (
     Check(_MISSING, "the kubelet's resolv.conf exists", "block", Stage.NETWORK),
-    Check(_FORWARDING, "CoreDNS gets an upstream server other than itself", "block", Stage.NETWORK),
+    Check(
+        _FORWARDING,
+        "CoreDNS and pods get a name server other than themselves",
+        "block",
+        Stage.NETWORK,
+    ),
     Check(
         _UNREACHABLE, "the DNS servers in the inventory respond to the host", "warn", Stage.NETWORK
     ),
@@ -134,7 +139,23 @@ def _forwarding(
             "CoreDNS runs, so downloads by name fail.",
             "Set nameservers to a list of DNS servers.",
         )
-    if not str(dns["mode"]).startswith("coredns"):
+    configured = bool(servers)
+    servers = _during_run(found, host, path, servers)[:_MAX_SERVERS]
+    has_coredns = str(dns["mode"]).startswith("coredns")
+    # upstream_dns_servers serves only the DNS pods. Other pods with dnsPolicy Default still get the kubelet's file,
+    # which works with a loopback address only if Kubespray puts the cluster's DNS address before it.
+    for_pods = ""
+    if servers and all(map(_is_loopback, servers)) and not (path == _ETC and rewritten):
+        for_pods = _other_file(files, dns, path)
+        if not has_coredns or dns["upstream"] != []:
+            yield warn(
+                _FORWARDING,
+                f"{path} (kube_resolv_conf) gives pods with dnsPolicy Default the loopback address "
+                f"{', '.join(servers)} as their name server. Without hostNetwork, they cannot resolve any name.",
+                for_pods,
+            )
+            return
+    if not has_coredns:
         yield Skipped(_FORWARDING, "Kubespray does not install CoreDNS.")
         return
     if dns["upstream"] is None:
@@ -144,22 +165,10 @@ def _forwarding(
         )
     if dns["upstream"] != []:
         return
-    if path == _ETC and not servers and dns["keeps_host_servers"]:
+    if path == _ETC and not configured and dns["keeps_host_servers"]:
         yield Skipped(_FORWARDING, "No name server is configured; see name_server_missing.")
         return
-    flatcar = found["system"] and found["system"]["os"]["id"] == "flatcar"
-    if path == _ETC and rewritten:
-        servers = dns["nameservers"] + (servers if dns["keeps_host_servers"] else [])
-    elif (
-        path == _ETC
-        and dns["manages_host"]
-        and (dns["disables_stub"] or flatcar)
-        and "127.0.0.53" in servers
-    ):
-        # systemd-resolved's stub listener (127.0.0.53) will be off, so /etc/resolv.conf will list the real servers.
-        # Check those.
-        servers = files[_RESOLVED] or []
-    outside = [each for each in servers[:_MAX_SERVERS] if each not in _own(host)]
+    outside = [each for each in servers if each not in _own(host)]
     local = [each for each in outside if _is_loopback(each)]
     # Block only before installation: on an installed node CoreDNS may be configured differently, which verify tests.
     certain = local == outside and refusals.runs(found["kubeadm"], host)
@@ -170,16 +179,40 @@ def _forwarding(
             if local
             else f"{path} gives CoreDNS no upstream server outside the cluster, so CoreDNS fails to start."
         )
-        yield problem_of(_FORWARDING, "block" if certain else "warn", message, _SET_UPSTREAM)
+        fix = f"{_SET_UPSTREAM} {for_pods}".strip()
+        yield problem_of(_FORWARDING, "block" if certain else "warn", message, fix)
     # Kubespray's last play adds the cluster's DNS address to resolv.conf. The DNS pods read the file before that, so
     # they work for now and loop only after a restart.
-    elif own := [each for each in servers[:_MAX_SERVERS] if each in _own(host)]:
+    elif own := [each for each in servers if each in _own(host)]:
         yield warn(
             _FORWARDING,
             f"{path} lists the cluster's own DNS address {own[0]}. A DNS pod that restarts forwards to itself, and "
             "may exit with a loop error.",
             f"Set upstream_dns_servers: {json.dumps([*filter(None, map(address, outside))])}, then plan and apply.",
         )
+
+
+def _during_run(found: Mapping[str, Any], host: Host, path: str, servers: list[str]) -> list[str]:
+    """Return the servers that the kubelet's file lists when the first pods start. `servers` are the current ones."""
+    dns, files = host.settings["dns"], found["files"]
+    if path != _ETC or not dns["manages_host"]:
+        return servers
+    if _RESOLVED not in files:
+        return [*dns["nameservers"], *(servers if dns["keeps_host_servers"] else [])]
+    flatcar = found["system"] and found["system"]["os"]["id"] == "flatcar"
+    if (dns["disables_stub"] or flatcar) and "127.0.0.53" in servers:
+        # systemd-resolved's stub listener will be off, so /etc/resolv.conf will list the real servers.
+        return files[_RESOLVED] or []
+    return servers
+
+
+def _other_file(files: Mapping[str, Any], dns: Mapping[str, Any], path: str) -> str:
+    """Return the fix for a kubelet's resolv.conf that lists only loopback addresses."""
+    if all(map(_is_loopback, files.get(_RESOLVED) or ())):
+        return f"List a name server that pods can reach in {path}, or in the configuration that generates that file."
+    if dns["resolv_conf"] is not None:
+        return f"Replace {path} with {_RESOLVED} in kubelet_config_extra_args or the extra variable kube_resolv_conf."
+    return f"Set kube_resolv_conf: {_RESOLVED} for the hosts that run systemd-resolved."
 
 
 def _own(host: Host) -> list[str]:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import socket
 import subprocess
 import threading
@@ -160,10 +161,22 @@ UBUNTU = system("ubuntu", "24.04")
         ("", system("flatcar"), STUB, []),
         ("", {}, STUB, [BROKEN]),
         ("", {"kubeadm": {"ran": True}}, STUB, [(BROKEN[0], "warn")]),
-        ("upstream_dns_servers: [192.0.2.53]", {}, STUB, []),
+        ("upstream_dns_servers: [192.0.2.53]", {}, STUB, [(BROKEN[0], "warn")]),
+        ("upstream_dns_servers: [192.0.2.53]", UBUNTU, STUB, []),
+        ("upstream_dns_servers: [192.0.2.53]", system("flatcar"), STUB, []),
+        ("upstream_dns_servers: [192.0.2.53]", {}, {**STUB, ETC: "127.0.0.53 192.0.2.53"}, []),
+        ("upstream_dns_servers: [192.0.2.53]", {}, {ETC: "127.0.0.1"}, []),
+        (
+            "upstream_dns_servers: [192.0.2.53], resolvconf_mode: none",
+            {},
+            {ETC: "127.0.0.1"},
+            [(BROKEN[0], "warn")],
+        ),
+        ("upstream_dns_servers: '{{ unknown }}'", {}, STUB, [(BROKEN[0], "warn")]),
         (f"kube_resolv_conf: {RESOLVED}", {}, STUB, []),
         ("systemd_resolved_disable_stub_listener: true", {}, STUB, []),
-        ("dns_mode: manual", {}, STUB, []),
+        ("dns_mode: manual", {}, STUB, [(BROKEN[0], "warn")]),
+        ("dns_mode: manual", {}, PLAIN, []),
         ("", {}, {ETC: "169.254.25.10"}, [BROKEN]),
         ("", {}, {ETC: "169.254.25.10 192.0.2.53"}, [(BROKEN[0], "warn")]),
         ("upstream_dns_servers: [192.0.2.53]", {}, {ETC: "169.254.25.10 192.0.2.53"}, []),
@@ -183,6 +196,30 @@ def test_resolv_conf_for_pods_is_reported_if_missing_or_without_a_usable_upstrea
         {**JUDGES["cluster_dns"].wants(host), "dns_servers": []}, tmp_path
     )
     assert levels(judged("cluster_dns", host, {**found, **facts})) == expected
+
+
+@pytest.mark.parametrize("given", ["", "upstream_dns_servers: [192.0.2.53]"])
+def test_suggested_settings_give_pods_the_servers_of_systemd_resolved(given):
+    files = {name: [server] for name, server in STUB.items()}
+    found = {**system("ubuntu", "26.04"), "files": files, "servers": []}
+    (problem,) = judged("cluster_dns", host_with(given), found).problems
+    setting = re.search(r"Set (kube_resolv_conf: \S+)", problem["fix"])[1]
+    fixed = host_with(f"upstream_dns_servers: [192.0.2.53], {setting}")
+    assert judged("cluster_dns", fixed, found).problems == []
+
+
+@pytest.mark.parametrize(
+    ("given", "resolved", "fix"),
+    [
+        (f"kubelet_config_extra_args: {{resolvConf: {ETC}}}", "192.0.2.53", f"Replace {ETC} with"),
+        ("", "127.0.0.1", "List a name server that pods can reach"),
+    ],
+)
+def test_kube_resolv_conf_is_not_suggested_if_it_would_not_help(given, resolved, fix):
+    found = {"files": {ETC: ["127.0.0.53"], RESOLVED: [resolved]}, "servers": []}
+    host = host_with(f"upstream_dns_servers: [192.0.2.53], {given}")
+    (problem,) = judged("cluster_dns", host, found).problems
+    assert problem["fix"].startswith(fix)
 
 
 def test_kube_resolv_conf_as_an_extra_variable_overrides_the_os_specific_kubespray_value(tmp_path):
