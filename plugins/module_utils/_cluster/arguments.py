@@ -11,27 +11,47 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import tempfile
 from contextlib import contextmanager, suppress
+from pathlib import Path
 from typing import Any, Iterator, Mapping
 
-from .._commands import run
+from .._commands import run, timed_out
 from .ask import BARE, AskError, do
 
 _GATE_ERROR = re.compile(r"(?:unrecognized feature gate|cannot set feature gate)[^\"\n]*")
+# The exit statuses of env for a binary that it cannot execute or find.
+_NOT_STARTED = (126, 127)
 
 
-def rejected(trial: Mapping[str, Any], bin_dir: str) -> str | None:
-    """Return the arguments that the binary rejects: empty if there are none, None if the binary cannot be run."""
+class _UnavailableError(Exception):
+    """The host has no usable copy of the binary yet."""
+
+
+def attempt(trial: Mapping[str, Any], bin_dir: str) -> dict[str, str]:
+    """Test the arguments of `trial` on its binary, and return a dictionary with one of three keys.
+
+    "rejected" has the rejected arguments, and is empty if there are none. "unavailable" has the reason why the host
+    does not have the binary. "error" has the reason why a binary that the host has gave no answer.
+    """
+    source = trial["source"]
     try:
-        with _binary(trial["component"], trial["source"], bin_dir) as binary:
-            return (
-                ", ".join(_ask(binary, trial))[:500]
-                if "Kubernetes v" in _output(binary, "--version")
-                else None
-            )
-    except (AskError, OSError):
-        return None
+        if not source:
+            raise _UnavailableError("the location of the binary is not known before the run")
+        binary = (
+            _downloaded(source, bin_dir)
+            if source.startswith("/")
+            else _in_image(trial["component"], source, bin_dir)
+        )
+        with binary as path:
+            if "Kubernetes v" not in (version := _output(path, "--version")):
+                raise AskError(f"--version printed no Kubernetes version: {version.strip()[-200:]}")
+            return {"rejected": ", ".join(_ask(path, trial))[:500]}
+    except _UnavailableError as exc:
+        return {"unavailable": str(exc)}
+    except (AskError, OSError) as exc:
+        return {"error": str(exc)}
 
 
 def _ask(binary: str, trial: Mapping[str, Any]) -> list[str]:
@@ -52,28 +72,47 @@ def _ask(binary: str, trial: Mapping[str, Any]) -> list[str]:
 
 
 def _output(*argv: str) -> str:
+    """Return a binary's output. Raises AskError if it did not run to its end, because silence would pass the test."""
     done = run({"kind": "command", "argv": [*BARE, *argv]}, 60.0, 2**20)
+    if timed_out(done) or done["rc"] < 0 or done["rc"] in _NOT_STARTED:
+        raise AskError(f"exit status {done['rc']}: {done['stderr'][-200:] or 'no output'}")
     return f"{done['stdout']}\n{done['stderr']}"
 
 
 @contextmanager
-def _binary(component: str, source: str, bin_dir: str) -> Iterator[str]:
-    """Yield the path of the component's binary. `source` is a downloaded file or a container image."""
-    if source.startswith("/"):
-        # Do not execute a file that another user owns: the default download directory is under /tmp, where anyone can
-        # create files.
-        if any(os.lstat(each).st_uid != os.geteuid() for each in (source, os.path.dirname(source))):
-            raise AskError(f"{source} belongs to another user")
+def _downloaded(source: str, bin_dir: str) -> Iterator[str]:
+    """Yield the path of a downloaded binary, or of a temporary copy if it cannot be executed in place."""
+    if not os.path.exists(source):
+        raise _UnavailableError(f"{source} is not downloaded yet")
+    # Do not execute a file that another user owns: the default download directory is under /tmp, where anyone can
+    # create files. Kubespray verifies the file and takes ownership.
+    if any(os.lstat(each).st_uid != os.geteuid() for each in (source, os.path.dirname(source))):
+        raise _UnavailableError(f"{source} or its directory belongs to another user")
+    if os.access(source, os.X_OK):
         yield source
         return
-    images, target = (
-        [f"{bin_dir}/ctr", "-n", "k8s.io", "images"],
-        tempfile.mkdtemp(prefix="k8n-", dir="/run"),
-    )
+    # Hardened hosts mount /tmp noexec. The file system of bin_dir must allow execution, or the cluster could not run.
+    parent = next(each for each in (Path(bin_dir), *Path(bin_dir).parents) if each.is_dir())
+    with tempfile.TemporaryDirectory(prefix=".k8n-", dir=str(parent)) as directory:
+        copy = shutil.copyfile(source, os.path.join(directory, os.path.basename(source)))
+        os.chmod(copy, 0o700)
+        yield copy
+
+
+@contextmanager
+def _in_image(component: str, image: str, bin_dir: str) -> Iterator[str]:
+    """Yield the path of the component's binary in a mount of its image, which does not inherit noexec from /run."""
+    if not os.path.exists(f"{bin_dir}/ctr"):
+        raise _UnavailableError("containerd is not installed")
+    images = [f"{bin_dir}/ctr", "-n", "k8s.io", "images"]
+    target = tempfile.mkdtemp(prefix="k8n-", dir="/run")
     try:
-        do([*images, "mount", source, target], AskError)
-        yield f"{target}/usr/local/bin/{component}"
+        do([*images, "mount", image, target], _UnavailableError)
+        if not os.path.isfile(binary := f"{target}/usr/local/bin/{component}"):
+            raise _UnavailableError(f"the image {image} has no /usr/local/bin/{component}")
+        yield binary
     finally:
         with suppress(AskError):
             do([*images, "unmount", "--rm", target], AskError)
-        os.rmdir(target)
+        with suppress(OSError):
+            os.rmdir(target)

@@ -89,6 +89,16 @@ def risks_of(
     return [*dict.fromkeys(risks)]
 
 
+def unread(control_plane: Sequence[str], states: Mapping[str, Any]) -> list[str]:
+    """Return the control plane hosts on which kubeadm_state failed, or nothing if another host shows its API server."""
+    results = {
+        host: states[host] for host in control_plane if isinstance(states.get(host), Mapping)
+    }
+    if any(fits(each.get("api_server"), api_risks.SHAPE) for each in results.values()):
+        return []
+    return [host for host, each in results.items() if each.get("failed") or each.get("unreachable")]
+
+
 def _observed(risks: Sequence[Risk], history: History, states: Mapping[str, Any]) -> list[Risk]:
     """Correct the storage risks found in settings.json with the values that control plane hosts actually use.
 

@@ -44,6 +44,12 @@ class ActionModule(ControllerAction):
                 "\n".join(text.refusals(refused)),
                 "Kubespray was not started: revert or confirm the changes above.",
             )
+        if unread := guard.unread(view.control_plane, arguments["states"]):
+            source = "only with the recorded ones" if before else "with nothing"
+            say(
+                f"WARNING: cannot read the API server's settings on {some(unread)}. The settings for stored data and "
+                f"API access were compared {source}."
+            )
         for line in guard.confirmations(risks, confirmed):
             say(line)
         if (

@@ -29,7 +29,10 @@ class ActionModule(ControllerAction):
         view = RunView(self, task_vars)
         hosts = Hosts.of(view.groups, view.hostvars, {**arguments["others"], **arguments["probes"]})
         allowed = {*view.extra.get("_k8n_replaces", ()), *identity.external(hosts, view.hostvars)}
-        if refused := identity.refusal(hosts, arguments["probes"], allowed):
+        probes = arguments["probes"]
+        if refused := identity.refusal(hosts, probes, allowed) or identity.uninspected(
+            hosts, probes, allowed
+        ):
             raise RefusedError(
                 "\n".join(text.refusals([refused])), "Kubespray was not started. See REFUSED above."
             )

@@ -14,6 +14,8 @@ author:
 description:
   - Fails if the downloaded kubelet, or a control plane image in containerd, rejects a feature gate, a flag or an
     admission plugin of this host's variables. It needs C(become).
+  - On an installed node, it also fails if a binary is present but cannot be run, unless C(k8n_confirm) names the
+    variable.
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
   - k8n.cluster.places.programs
@@ -33,7 +35,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 rejected:
-  description: For each trial, what was rejected. V(null) if the binary is not on the host yet.
+  description: For each trial, what was rejected. V(null) if the trial could not run.
   returned: success
   type: list
   elements: str
@@ -42,7 +44,7 @@ rejected:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import PROGRAMS
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster.arguments import rejected
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.arguments import attempt
 
 
 def main() -> None:
@@ -53,7 +55,7 @@ def main() -> None:
     )
     module.exit_json(
         changed=False,
-        rejected=[rejected(each, module.params["bin_dir"]) for each in module.params["trials"]],
+        outcomes=[attempt(each, module.params["bin_dir"]) for each in module.params["trials"]],
     )
 
 

@@ -32,6 +32,11 @@ _PLUGINS = ("kube_apiserver_enable_admission_plugins", "kube_apiserver_disable_a
 VARIABLES = frozenset({"kube_feature_gates", *GATES.values(), *FLAGS.values(), *_PLUGINS})
 
 
+def not_evaluated(values: Values) -> list[str]:
+    """Return the variables that arguments_to_test() must leave out, because their templates cannot be evaluated yet."""
+    return [name for name in sorted(VARIABLES) if values.raw(name) and values.get(name) is None]
+
+
 def arguments_to_test(values: Values) -> Iterator[dict[str, Any]]:
     """Yield the gate, flag and plugin names to test on one host. Flag values may be secret and are omitted."""
     runs_api = "kube_control_plane" in values.raw("group_names")

@@ -67,6 +67,36 @@ def refusal(hosts: Hosts, in_run: Collection[str], allowed: Collection[str] = ()
     return None
 
 
+def uninspected(
+    hosts: Hosts, results: Mapping[str, Any], allowed: Collection[str]
+) -> Refusal | None:
+    """Return a refusal if the probe failed on a reachable host on which Kubespray looks for a CA.
+
+    That host may have been reinstalled without Python. Kubespray would install Python, find no CA and create one.
+    `results` has the restore_probe results of the hosts of the run.
+    """
+    holders = {KUBERNETES_CA: hosts.control_plane[0]}
+    if not hosts.by_kubeadm:
+        holders[ETCD_CA] = hosts.members[0]
+    failed = [
+        host
+        for host in dict.fromkeys(host for kind, host in holders.items() if kind not in allowed)
+        if isinstance(result := results.get(host), Mapping)
+        and result.get("failed")
+        and not result.get("unreachable")
+    ]
+    if not (failed and hosts.established):
+        return None
+    return (
+        f"Cannot inspect {some(failed)}. If the cluster's CA is missing there, Kubespray would create a new one. These "
+        f"hosts belong to the existing cluster: {some(hosts.established)}.",
+        Fix(
+            "Correct the error of the failed task above, then run the playbook again.",
+            [playbook("prepare", purpose="If Python is missing")],
+        ),
+    )
+
+
 def _replaced(hosts: Hosts, in_run: Collection[str]) -> Iterator[tuple[str, str]]:
     if not hosts.by_kubeadm:
         yield from _of_etcd(hosts, in_run)

@@ -42,6 +42,12 @@ AUTHN, AUTHZ = (
 )
 
 
+def test_unread_control_plane_hosts_are_named_unless_another_shows_its_api_server(tmp_path):
+    states = {"a": {"failed": True}, "b": {"unreachable": True}, "c": {"api_server": None}}
+    assert guard.unread(["a", "b", "c", "outside"], states) == ["a", "b"]
+    assert guard.unread(["a", "c"], {**states, "c": {"api_server": live(tmp_path, {})}}) == []
+
+
 def live(directory, flags):
     flags = {**{name[2:]: each for name, each in MANIFEST.items() if name[0] == "-"}, **flags}
     (directory / "manifests").mkdir()

@@ -239,3 +239,20 @@ def test_refusal_to_run_kubespray_names_the_ca_keys_or_etcd_data_that_would_be_r
     states, text
 ):
     assert text in identity.refusal(cluster(DEFAULT, **states), ["a"])[0]
+
+
+@pytest.mark.parametrize(
+    ("results", "others", "allowed", "is_refused"),
+    [
+        ({"a": {"failed": True}}, State.HEALTHY, (), True),
+        ({"a": {"failed": True}}, State.BLANK, (), False),
+        ({"a": {"failed": True}}, State.HEALTHY, (identity.ETCD_CA, identity.KUBERNETES_CA), False),
+        ({"a": {"failed": True, "unreachable": True}}, State.HEALTHY, (), False),
+        ({"w": {"failed": True}}, State.HEALTHY, (), False),
+    ],
+)
+def test_failed_probe_of_the_host_with_the_cas_is_refused_if_a_cluster_exists(
+    results, others, allowed, is_refused
+):
+    hosts = cluster(DEFAULT, a=State.DOWN, **dict.fromkeys("bcw", others))
+    assert bool(identity.uninspected(hosts, results, allowed)) is is_refused
