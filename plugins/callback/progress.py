@@ -71,7 +71,7 @@ from ansible import context
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import callback_loader
 from ansible.release import __version__ as core_version
-from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import fix_options
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import fix_options, fix_paths
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import (
     command,
@@ -135,7 +135,9 @@ class CallbackModule(CallbackBase):
             self._display, self._log, self._screen.say, self._screen.unseen
         )
         columns = min(self._display.columns, _WIDEST)
-        report = Report(self._say_with_options, self._log.write, columns)
+        report = Report(
+            self._say_with_options, lambda text: self._log.write(fix_options.added(text)), columns
+        )
         self._run = Run(
             playbook,
             call,
@@ -182,6 +184,7 @@ class CallbackModule(CallbackBase):
         return bool(self._display.verbosity)
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
+        fix_paths.use(play)
         self._run.play_started(play)
         self._write("v2_playbook_on_play_start", play)
         self._log.flush()

@@ -32,7 +32,8 @@ The fix is printed as follows, and a command is never wrapped:
 A list is shell-quoted. A string is taken as shell text, so its variable parts need shlex.quote(). Quoting does not
 make a value from a host trustworthy: validate it first, for example with word() of plugin_utils/_text/outside.py.
 
-If a fix must be passed as a single string, such as an error message, use Fix(text, commands).
+Name kubectl, crictl and Kubespray's other binaries without a directory: plugin_utils/_execution/fix_paths.py adds the
+host's bin_dir. If a fix must be passed as a single string, such as an error message, use Fix(text, commands).
 """
 
 from __future__ import annotations

@@ -23,7 +23,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import CONTR
 
 from ._ansible import registered, without_facts
 from ._ansible.refused import RefusedError
-from ._execution import fix_options
+from ._execution import fix_options, fix_paths
 from ._files import private_file
 from ._files.state.store import StateError
 from ._progress import ending, journal, notice
@@ -109,6 +109,7 @@ class ControllerAction(ActionBase):
         # Run the garbage collector less often. A task's objects live until its process exits, so a collection would
         # free nothing.
         gc.set_threshold(100_000)
+        fix_paths.use(self._task.get_play())
         variables = task_vars or {}
         if not self.sees_facts:
             variables = without_facts.of_task(variables)
@@ -120,7 +121,7 @@ class ControllerAction(ActionBase):
                 say(str(exc), C.COLOR_ERROR)
             return {**result, "failed": True, "msg": printable_lines(str(exc))}
         except RefusedError as exc:
-            msg = exc.msg
+            msg = fix_paths.in_text(exc.msg)
             if ending.add_failure(fix_options.added(str(exc)), fix_options.added(msg)):
                 # The list of errors is now queued for after Ansible's recap, so it appears below this task's message.
                 msg = msg.replace(", listed above.", ", listed below.")

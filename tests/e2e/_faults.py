@@ -249,7 +249,7 @@ class Broken:
     def _follow(self, place: str, fix: str) -> None:
         if into_a_file := written(fix):
             admin, command, save, then = into_a_file
-            text = self._root(admin, _with_path(command))
+            text = self._root(admin, command)
             self._root(place, f"{save} << 'END_OF_FILE'\n{text}\nEND_OF_FILE\n{then}")
             return
         told = commands(fix)
@@ -262,7 +262,7 @@ class Broken:
                     well(self.cluster.run(*shlex.split(line)))
             else:
                 # Run all lines of the fix in one shell, as if the user had pasted them together.
-                self._root(hosts.get(host, host), _with_path("\n".join(lines)))
+                self._root(hosts.get(host, host), "\n".join(lines))
 
     def _settled(self, cured: Collection[tuple[str, str]]) -> list[Problem]:
         """Run verify until it passes, reports a new problem with a fix, or times out. Return its findings."""
@@ -277,11 +277,6 @@ class Broken:
 def _is_next(problem: Problem, cured: Collection[tuple[str, str]]) -> bool:
     """Return True if the problem is not among those already fixed, and its fix contains commands to run."""
     return (problem.place, problem.check) not in cured and bool(commands(problem.fix))
-
-
-def _with_path(command: str) -> str:
-    """Add /usr/local/bin to PATH, as in root's login shell."""
-    return f"export PATH=$PATH:/usr/local/bin; {command}"
 
 
 def probes(output: str) -> dict[str, Any]:

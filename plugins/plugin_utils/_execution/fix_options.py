@@ -19,7 +19,7 @@ from ansible import context
 
 from .._progress import command
 from .._progress.command import INHERITED
-from . import options
+from . import fix_paths, options
 
 # The ansible-playbook options to copy into suggested commands. Not copied: --limit, --tags and --check, which apply to
 # one run only, and SSH arguments, which can contain secrets.
@@ -40,8 +40,10 @@ _ELSEWHERE = re.compile(r"^( +cd |In the cluster directory, )", re.MULTILINE)
 def added(text: str) -> str:
     """Insert this run's inventory and credential options into each ansible-playbook command in `text`.
 
-    They go before the command's existing arguments, so that an -e among those takes precedence.
+    They go before the command's existing arguments, so that an -e among those takes precedence. Commands for
+    hosts get their bin_dir; see fix_paths.
     """
+    text = fix_paths.in_text(text)
     here, *elsewhere = _ELSEWHERE.split(text, maxsplit=1)
     if not _PLAYBOOK.search(here) or not (given := of_run()):
         return text

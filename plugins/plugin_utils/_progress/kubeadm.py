@@ -38,12 +38,10 @@ _MOST = 12
 # and the loss goes unnoticed until that member restarts.
 KEEP_ETCD = "--skip-phases=remove-etcd-member"
 _RESET = on_host(
-    f"/usr/local/bin/kubeadm reset -f {KEEP_ETCD} --cert-dir /etc/kubernetes/ssl",
+    f"kubeadm reset -f {KEEP_ETCD} --cert-dir /etc/kubernetes/ssl",
     purpose="To remove the node's Kubernetes state except etcd's data",
 )
-_LEFTOVERS = Fix(
-    "Remove the leftovers. The command assumes the default bin_dir and kube_cert_dir.", [_RESET]
-)
+_LEFTOVERS = Fix("Remove the leftovers. The command assumes the default kube_cert_dir.", [_RESET])
 # The fix for a missing base binary such as mount or cp. Their packages are always installed, so the binary must have
 # been deleted, and only a reinstallation restores it.
 REINSTALL = Fix(
@@ -111,7 +109,7 @@ REFUSALS = (
         "Port {rest} is in use.",
         Fix(
             "Find the process and stop it. If an earlier kubeadm run started it, reset the host; the command"
-            " assumes the default bin_dir and kube_cert_dir.",
+            " assumes the default kube_cert_dir.",
             [on_host("ss -lntp 'sport = :{rest}'"), _RESET],
         ),
     ),

@@ -23,6 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     columns,
     say,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import fix_paths
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups as _groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import quorum as _quorum
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import roles
@@ -102,6 +103,9 @@ class ActionModule(ControllerAction):
             diagnosed.explain_upgrade(report, **diagnosis["upgrade"])
         if diagnosis.get("text"):
             say(f"\n{diagnosis['text']}")
+        for place in report.places:
+            problems = place.judged.problems
+            problems[:] = [fix_paths.in_problem(each, place.name) for each in problems]
         written, last = self._write(report, arguments["dest"])
         # Print the table directly instead of returning it, because Ansible would escape its line breaks in a task
         # result.

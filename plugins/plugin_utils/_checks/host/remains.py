@@ -187,7 +187,8 @@ def _kubernetes(found: Mapping[str, Any], host: Host, others: bool) -> Iterator[
             "remains_of_cluster",
             "kubelet runs on this host as a node of a cluster that Kubespray did not deploy.",
             "Drain the node and delete it from that cluster.",
-            [on_host("kubeadm reset", purpose="Then")],
+            # This kubeadm is not Kubespray's, so it is not in bin_dir.
+            [on_host('PATH="$PATH":/usr/local/bin kubeadm reset', purpose="Then")],
         )
     elif found["node_name"] not in (None, host.name):
         yield warn(

@@ -80,7 +80,11 @@ def test_debug_noise_and_ignored_errors_go_to_the_log_but_not_the_screen(tmp_pat
 def test_successful_run_ends_with_the_node_summary(tmp_path: Path) -> None:
     screen, log = run(tmp_path, "-u", "admin")
     assert "  ansible-playbook -u admin k8n.cluster.verify -b" in screen
-    end = "\n" + SUMMARY + "\nTo use the cluster, run on n1 as root:\n  kubectl get pods -A\n"
+    end = (
+        "\n"
+        + SUMMARY
+        + "\nTo use the cluster, run on n1 as root:\n  /usr/local/bin/kubectl get pods -A\n"
+    )
     assert screen.count(end) == 1
     assert screen.index("DONE in ") < screen.index("Full log: ") < screen.index(end)
     assert log.endswith(screen[screen.index(end) :])

@@ -424,7 +424,7 @@ def test_each_kubeadm_preflight_error_has_its_own_fix() -> None:
     assert "kubelet_fail_cgroup_v1: false" in found[0].fix
     assert [each["line"] for each in Fix(found[1].fix).commands] == [
         "ss -lntp 'sport = :10250'",
-        "/usr/local/bin/kubeadm reset -f --skip-phases=remove-etcd-member --cert-dir /etc/kubernetes/ssl",
+        "kubeadm reset -f --skip-phases=remove-etcd-member --cert-dir /etc/kubernetes/ssl",
     ]
     assert found[2].fix.endswith("set kubeadm_ignore_preflight_errors: [Whatever-New.1].")
 

@@ -173,7 +173,7 @@ def test_node_of_a_kubeadm_cluster_that_kubespray_did_not_deploy_blocks():
             "kubelet runs on this host as a node of a cluster that Kubespray did not deploy.",
             Fix(
                 "Drain the node and delete it from that cluster.",
-                [on_host("kubeadm reset", purpose="Then")],
+                [on_host('PATH="$PATH":/usr/local/bin kubeadm reset', purpose="Then")],
             ),
         )
     ]
