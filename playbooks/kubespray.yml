@@ -447,3 +447,6 @@
   tasks:
     - name: Clean up the resolver
       ansible.builtin.import_tasks: tasks/reset_dns.yml
+
+    - name: Clean up kube-proxy's rules
+      ansible.builtin.import_tasks: tasks/reset_proxy.yml

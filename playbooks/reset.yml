@@ -73,6 +73,10 @@
       ansible.builtin.import_tasks: tasks/reset_dns.yml
       when: __k8n_reset.confirmed | default(false)
 
+    - name: Clean up kube-proxy's rules
+      ansible.builtin.import_tasks: tasks/reset_proxy.yml
+      when: __k8n_reset.confirmed | default(false)
+
 - name: Clear the recorded cluster state
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false

@@ -55,6 +55,7 @@ class ActionModule(ControllerAction):
                 {name: str(text).encode() for name, text in arguments["files"].items()},
                 arguments["known_hosts"].encode(),
                 arguments["overwrite"],
+                is_up=arguments["goes_on"],
             )
             backups = []
             if not check:

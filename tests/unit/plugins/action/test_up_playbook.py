@@ -251,10 +251,31 @@ def test_upstream_dns_servers_is_written_only_for_a_new_cluster_that_does_not_se
     )
     assert "k8n.cluster.controller :" in output.partition("login works on 2 hosts")[2], output
     written = [
-        yaml.safe_load(path.read_text()) for path in tmp_path.glob("cluster/group_vars/all/*")
+        yaml.safe_load(path.read_text()) for path in tmp_path.glob("cluster/group_vars/all/*dns*")
     ]
     assert "TO GO ON" in after_the_recap(output)
     assert written == [{"upstream_dns_servers": ["192.0.2.53"]}] * is_written
+
+
+@pytest.mark.slow
+def test_proxy_mode_follows_the_settings_until_a_host_has_a_kubelet(tmp_path, monkeypatch):
+    path = tmp_path / "cluster/group_vars/all/00-kube-proxy.yml"
+    mine = tmp_path / "cluster/group_vars/k8s_cluster/z-mine.yml"
+    mine.parent.mkdir(parents=True)
+
+    def run(settings, extra=""):
+        mine.write_text(settings)
+        script = f"echo {extra}; echo Linux 6.8.0; echo nftables v1.0.9"
+        output = with_mock_ssh(tmp_path, monkeypatch, script)
+        assert "login works on 2 hosts" in output, output
+        return output
+
+    assert "kube-proxy will use nftables mode" in run("kube_network_plugin: \"{{ 'flannel' }}\"")
+    ipvs_only = 'kube_proxy_scheduler: "{{ undefined_here }}"'
+    assert "kube-proxy" not in run(ipvs_only, "k8n-has-kubelet")
+    assert yaml.safe_load(path.read_text()) == {"kube_proxy_mode": "nftables"}
+    assert "kube_proxy_scheduler is a setting of ipvs mode" in run(ipvs_only)
+    assert not path.exists()
 
 
 def after_the_recap(output):
