@@ -53,7 +53,7 @@
             {{ dict(_k8n_set | zip(query('ansible.builtin.vars', *_k8n_set, default='unknown')
                                    | map('default', 'unknown') | map('string'))) }}
       vars:
-        _k8n_set: "{{ query('ansible.builtin.varnames', '^kube|^calico_|^cilium_') | intersect(_k8n_variables) | sort }}"
+        _k8n_set: "{{ query('ansible.builtin.varnames', '.') | intersect(_k8n_variables) | sort }}"
         _k8n_error: "{{ __k8n_login.msg | default('') }}"
 
     - name: Pass the results to the parent run

@@ -9,6 +9,7 @@ A user with a sudo password runs those commands on the cluster's only control pl
 
 from __future__ import annotations
 
+import json
 import os
 import shlex
 import shutil
@@ -21,18 +22,22 @@ from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 
-import _dummy_driver
+import _hardened
 import _internet
+import _kernel_modules
 import _lab
 import _place
 import _resolved
 import _supplied
+import _ubuntu_like
 import yaml
 from _cluster import LAB, RECORDER, ROOT, LabCluster, well
 from _release import REPOSITORY
 
 ADDRESSES = [f"10.107.70.{number}" for number in range(11, 15)]
 FIRST, SECOND, THIRD, SPARE = (f"node-{each.replace('.', '-')}" for each in ADDRESSES)
+# The hosts that differ from plain Debian, in a cluster with mixed hosts.
+UBUNTU_LIKE, HARDENED = SECOND, THIRD
 RELEASE = "v2.31.0"
 PASSWORD = "sudo-password-of-the-operator"
 HOME = "/home/server"
@@ -44,7 +49,7 @@ NEEDS = {
     "enable_dns_autoscaler": "cpa/cluster-proportional-autoscaler",
     "enable_nodelocaldns": "dns/k8s-dns-node-cache",
 }
-NOT_FORCED = ("force_etcd_cert_refresh", "upstream_dns_servers")
+NOT_FORCED = ("force_etcd_cert_refresh", "upstream_dns_servers", "kube_proxy_mode")
 # Extra arguments for the README's `up` command, needed because the test hosts have no internet access and no terminal.
 OFFLINE = (
     f"-e kubespray_version={HOME}/kubespray -e controller_wheelhouse={HOME}/wheels "
@@ -55,8 +60,9 @@ OFFLINE = (
 class DefaultCluster(LabCluster):
     """A cluster with three etcd members and a spare host. Ansible runs on the cluster's host FIRST."""
 
-    def __init__(self, folder, place, newest_place):
+    def __init__(self, folder, place, newest_place, has_mixed_hosts):
         super().__init__(folder, folder.name, ADDRESSES)
+        self.has_mixed_hosts = has_mixed_hosts
         self.newest_place = newest_place
         self.place, self.image, self.versions = place, place.tools(self.gateway), place.versions()
         self.network_plugin = "calico" if _supplied.read().has("calico/node") else "flannel"
@@ -78,16 +84,36 @@ class DefaultCluster(LabCluster):
             capture_output=True, text=True, check=False, timeout=120,
         )  # fmt: skip
 
+    def run_printed(self, host, *lines):
+        """Run printed commands on a host in one root shell from sudo, which sets the host's PATH and umask."""
+        return self.said(host, shlex.join(["sudo", "sh", "-ec", "\n".join(lines)]))
+
+    def provision(self, host, lines):
+        """Run printed commands on a host, now and after each reinstallation, as a user's provisioning would."""
+        self.run_printed(host, *lines)
+        self._provisioning(host).write_text(json.dumps(lines))
+
+    def _provisioning(self, host):
+        # Every checkpoint includes the lab's state directory.
+        return self.state / f"provisioning-{host}.json"
+
     def set_up_host(self, host):
+        self.said(host, _kernel_modules.NF_TABLES)
         if self.has_nodelocaldns:
-            self.said(host, _dummy_driver.INSTALL)
+            self.said(host, _kernel_modules.DUMMY)
+        if self.has_mixed_hosts and host == UBUNTU_LIKE:
+            _ubuntu_like.install(self, host)
+        if self.has_mixed_hosts and host == HARDENED:
+            self.said(host, _hardened.INSTALL)
+        if self._provisioning(host).exists():
+            self.run_printed(host, *json.loads(self._provisioning(host).read_text()))
         if self.place.is_public:
             certificate = shlex.quote(_internet.authority(_place.cache() / "tls").read_text())
             self.said(
                 host,
                 f"echo {certificate} > /usr/local/share/ca-certificates/lab.crt && update-ca-certificates",
             )
-            if host == SECOND:
+            if host == UBUNTU_LIKE:
                 _resolved.enable(self, host)
         # Use a SHA-512 password hash. The default hash costs more CPU time in every task's sudo, and all hosts share
         # the same CPUs.
@@ -231,10 +257,11 @@ class DefaultCluster(LabCluster):
         self.set_up_host(host)
 
 
-def described(say, kubernetes=""):
+def described(say, kubernetes="", has_mixed_hosts=False):
     """Return a DefaultCluster without booting its hosts.
 
-    If `kubernetes` is set, the cluster starts on that older Kubernetes version.
+    If `kubernetes` is set, the cluster starts on that older Kubernetes version. With `has_mixed_hosts`, one host is
+    hardened and one is like Ubuntu; the stage `up` then has to follow preflight's advice.
     """
     supplied = _supplied.read()
     available = [variable for variable, name in NEEDS.items() if supplied.has(name)]
@@ -256,7 +283,7 @@ def described(say, kubernetes=""):
         if kubernetes
         else place
     )
-    cluster = DefaultCluster(folder, first, place)
+    cluster = DefaultCluster(folder, first, place, has_mixed_hosts)
     cluster.write_spec(name_server=_place.name_server(cluster.gateway))
     return cluster
 

@@ -58,7 +58,7 @@ STAGES = [
 
 @pytest.fixture(scope="module")
 def life(no_cluster, kubespray, say):
-    with living(_default.described(say), STAGES, say) as made:
+    with living(_default.described(say, has_mixed_hosts=True), STAGES, say) as made:
         yield made
 
 

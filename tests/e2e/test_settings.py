@@ -102,7 +102,7 @@ def test_changed_settings_take_effect_after_apply_or_are_reported_as_pending_or_
     )
     planned = cluster.run(*PLAN)
     for command in (each for each in printed(planned.output) if "calicoctl" in each.line):
-        cluster.said(FIRST, command.line)
+        cluster.run_printed(FIRST, command.line)
         planned = cluster.run(*PLAN)
     assert "containerd_registry_auth: no effect" in well(planned)
 

@@ -71,7 +71,7 @@ class Choice(NamedTuple):
         return (
             "---\n"
             f"# k8n.cluster.up chose {self.mode} mode, because {self.reason}.\n"
-            "# Kubespray's default is ipvs, which Kubernetes 1.35 deprecates. Your other variable files override this one.\n"
+            "# Kubespray's default is ipvs, which Kubernetes 1.35 deprecates. Your own settings override this file.\n"
             f"{node_ports if self.mode == 'nftables' else ''}"
             f"{MODE}: {self.mode}\n"
         )

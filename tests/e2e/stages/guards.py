@@ -47,7 +47,7 @@ def _a_second_container_runtime_is_not_uninstalled(cluster):
     assert refused.code
     assert cluster.said(SECOND, "systemctl is-active docker") == "active"
     (fix,) = printed(refused.output)
-    cluster.said(fix.where, fix.line)
+    cluster.run_printed(fix.where, fix.line)
     well(cluster.run(*command))
 
 

@@ -9,8 +9,9 @@ from __future__ import annotations
 import _application
 import _invariants
 from _cluster import assert_etcd_healthy, well
-from _default import FIRST, SECOND, THIRD
+from _default import FIRST, HARDENED, SECOND, THIRD, UBUNTU_LIKE
 from _fixes import printed
+from _hardened import assert_hardened
 from _kubernetes import assert_ready, items, kubectl, ready
 from _place import name_server
 
@@ -18,8 +19,17 @@ RESET = ("ansible-playbook", "k8n.cluster.reset", "-b", "-e")
 
 
 def up(cluster):
+    """Run `up`, which stops at the hardened host's firewall. Run the printed commands, and then `up` again."""
+    stopped = cluster.deploy()
+    assert stopped.code == 2, stopped.output[-5000:]
+    follow_preflight(cluster, stopped.output, {HARDENED: "firewall-cmd", UBUNTU_LIKE: "/etc/cloud"})
     ran = cluster.deploy()
     well(ran)
+    assert_hardened(cluster, HARDENED)
+    mode = "iptables" if cluster.network_plugin == "calico" else "nftables"
+    assert f"kube-proxy will use {mode} mode" in ran.output
+    for host in cluster.hosts:
+        assert cluster.said(host, "curl -s http://127.0.0.1:10249/proxyMode") == mode
     result = ran.output.rpartition("PLAY RECAP")[2]
     assert "The kubeconfig is " in result
     assert result.rstrip().endswith(" && . ./activate")
@@ -37,6 +47,17 @@ def up(cluster):
     assert "password is required" in cluster.shell("sudo -n true").output
     assert len([*(cluster.directory / ".k8n/snapshots").glob("*.auto.tar.gz")]) == 1
     copy_snapshots(cluster)
+
+
+def follow_preflight(cluster, output, subjects):
+    """On each host in `subjects`, run the printed commands that contain the given text.
+
+    That leaves out the advice for warnings that only a busy test machine causes.
+    """
+    for host, text in subjects.items():
+        lines = [each.line for each in printed(output) if each.where == host and text in each.line]
+        assert lines, output[-5000:]
+        cluster.provision(host, lines)
 
 
 def copy_snapshots(cluster):
@@ -72,6 +93,7 @@ def reset_and_deploy(cluster):
         assert "nameserver 10.233." not in resolvers
         assert "nameserver 169.254." not in resolvers
         cluster.said(host, "getent hosts quay.io")
+        assert "kube-proxy" not in cluster.said(host, "nft list tables")
 
     well(cluster.deploy())
     _application.install(cluster)

@@ -14,9 +14,10 @@ from contextlib import contextmanager
 
 import _lab
 from _cluster import DEPLOY, KUBESPRAY, SNAPSHOT, VERIFY, assert_etcd_healthy, well
-from _default import FIRST, OFFLINE, SECOND, THIRD
+from _default import FIRST, HARDENED, OFFLINE, SECOND, THIRD
 from _drill import accept_host_keys, carry_out, follow_advice
 from _fixes import printed
+from _hardened import assert_hardened
 from _kubernetes import (
     apply,
     assert_ready,
@@ -95,6 +96,7 @@ def reinstalled_member(cluster):
         cluster.reinstall(THIRD)
         assert [name for name, _ran in follow_advice(cluster)] == ["plan"]
     assert THIRD in kubectl(cluster, "get nodes -l rack=b")
+    assert_hardened(cluster, HARDENED)
     assert [cluster.said(host, PROCESSES) for host in (FIRST, SECOND)] == before
 
 

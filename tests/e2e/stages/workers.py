@@ -46,7 +46,7 @@ def add_used_worker(cluster):
     assert cluster.said(SPARE, "systemctl is-active docker") == "active"
     (fix,) = (each for each in printed(refused.output) if each.purpose == "To stop it")
     assert fix in planned
-    cluster.said(fix.where, fix.line)
+    cluster.run_printed(fix.where, fix.line)
 
     apply_until(cluster, "/roles/kubernetes/node-label/")
     assert SPARE in _nodes(cluster)
