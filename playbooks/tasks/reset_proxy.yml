@@ -8,7 +8,9 @@
     argv: [nft, delete, table, "{{ item }}", kube-proxy]
   loop: [ip, ip6]
   register: __k8n_table
-  changed_when: __k8n_table.rc | default(1) == 0
+  vars:
+    __k8n_table: {}
+  changed_when: __k8n_table.rc == 0
   # The command fails if the host has no nft or no such table.
   failed_when: false
   # reset_dns.yml registers __k8n_kubelet.
