@@ -23,6 +23,8 @@
         path: "{{ k8n_dir | default('') }}"
         nodes: "{{ k8n_nodes | default([]) }}"
         kubespray_version: "{{ kubespray_version | default('') }}"
+        python: "{{ controller_python | default('') }}"
+        download_python: "{{ controller_download_python | default(false) }}"
       register: __k8n_up
 
     - name: Set up Kubespray on the control node
@@ -35,6 +37,7 @@
         controller_kubespray_version: "{{ kubespray_version | default('') }}"
         controller_kubespray_source: "{{ k8n_kubespray_source | default('') }}"
         controller_ara: "{{ k8n_ara | default(false) }}"
+        controller_download_python: "{{ __k8n_up.download_python }}"
       when: __k8n_up.controller and not _k8n_hosts_first
 
     - name: Create or update the cluster directory

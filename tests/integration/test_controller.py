@@ -269,7 +269,9 @@ def test_failed_installation_leaves_the_directory_unchanged(
     assert tree(directory) == before
 
 
-def test_failed_first_installation_leaves_no_files(small: Path, tmp_path: Path) -> None:
+def test_unsupported_kubespray_is_refused_before_anything_is_created(
+    small: Path, tmp_path: Path
+) -> None:
     new = tmp_path / "new"
     new.mkdir()
     (small / "meta" / "runtime.yml").write_text("requires_ansible: '>=2.16.4,<2.17.0'")
@@ -279,7 +281,7 @@ def test_failed_first_installation_leaves_no_files(small: Path, tmp_path: Path) 
         "Kubespray 9.1.0 requires ansible-core >=2.16.4,<2.17.0; this collection runs on 2.17 and later."
         in failed.output
     )
-    assert 'It failed at the task \\"Choose a Python\\"' in failed.output
+    assert failed.tasks()[-1].endswith("Plan the Kubespray installation")
     assert list(new.iterdir()) == []
 
 

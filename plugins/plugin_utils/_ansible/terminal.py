@@ -13,7 +13,7 @@ import os
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
+from ansible import errors
 
 from .._text.outside import printable
 
@@ -33,14 +33,15 @@ def unattended(environment: Mapping[str, str]) -> bool:
 
 def ask(display: Any, question: str) -> str | None:
     """Return the stripped answer, or None if the run is not interactive. Raises StoppedError."""
-    if unattended(os.environ):
+    # A distribution's ansible-core before 2.15 cannot prompt from a task, but can still install a newer one.
+    if unattended(os.environ) or not hasattr(display, "prompt_until"):
         return None
     try:
         # Ansible forwards this call from a worker process to its main process, which owns the terminal.
         answer = display.prompt_until(question)
-    except AnsiblePromptNoninteractive:
+    except errors.AnsiblePromptNoninteractive:
         return None
-    except AnsiblePromptInterrupt as exc:
+    except errors.AnsiblePromptInterrupt as exc:
         raise StoppedError from exc
     said = str(answer.decode("utf-8", "replace")).strip()
     if said:

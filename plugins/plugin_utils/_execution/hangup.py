@@ -13,15 +13,20 @@ otherwise wait forever for an answer.
 
 from __future__ import annotations
 
+import errno
 import os
 import select
 import signal
+import termios
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from . import processes
+
+# The errors of a closed terminal: EIO on Linux, and ENXIO or, once it is revoked, EBADF on macOS and BSD.
+_CLOSED_TERMINAL = (errno.EIO, errno.ENXIO, errno.EBADF)
 
 
 def _link() -> Path:
@@ -52,6 +57,15 @@ def _hung_up(number: int, _frame: object) -> None:
 
 def is_lost(descriptor: int) -> bool:
     """Return whether the descriptor is a closed terminal, or a pipe without a reader."""
+    # Ask a terminal for its settings, because poll() does not support devices on macOS.
+    try:
+        termios.tcgetattr(descriptor)
+    except termios.error as exc:
+        return exc.args[0] in _CLOSED_TERMINAL or _has_no_reader(descriptor)
+    return False
+
+
+def _has_no_reader(descriptor: int) -> bool:
     poll = select.poll()
     poll.register(descriptor, select.POLLOUT)
     return any(events & (select.POLLERR | select.POLLHUP) for _descriptor, events in poll.poll(0))

@@ -15,13 +15,26 @@ import multiprocessing
 import os
 import shutil
 import signal
+import subprocess
 import time
 from collections.abc import Callable, Collection
+from functools import lru_cache
 from pathlib import Path
+from typing import NamedTuple
 
 from ansible import constants as C
 
 POLL_SECONDS = 0.1
+_PROC = Path("/proc")
+_PS_SECONDS = 0.5
+
+
+class _Status(NamedTuple):
+    """A process's state letter, its process group, and the foreground group of its terminal. Empty if unknown."""
+
+    state: str = ""
+    group: str = ""
+    foreground: str = ""
 
 
 def main_pid() -> int:
@@ -35,12 +48,26 @@ def run_directory() -> Path:
     return Path(C.DEFAULT_LOCAL_TMP)
 
 
-def _stat(pid: int) -> list[str]:
-    """Return the fields of proc_pid_stat(5), starting with the state. Empty without /proc."""
+def _status(pid: int) -> _Status:
+    if not (_PROC / "self" / "stat").exists():
+        return _status_from_ps(pid, int(time.monotonic() / _PS_SECONDS))
     try:
-        return Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].decode().split()
-    except OSError:
-        return []
+        fields = (_PROC / str(pid) / "stat").read_bytes().rpartition(b")")[2].decode().split()
+        return _Status(fields[0], fields[2], fields[5])
+    except (OSError, IndexError):
+        return _Status()
+
+
+@lru_cache(maxsize=4)
+def _status_from_ps(pid: int, _period: int) -> _Status:
+    """Return the status on a system without /proc, such as macOS. Callers poll, so ps runs only once per period."""
+    command = ["ps", "-o", "stat=", "-o", "pgid=", "-o", "tpgid=", "-p", str(pid)]
+    try:
+        done = subprocess.run(command, capture_output=True, check=False, text=True)
+        state, group, foreground = done.stdout.split()
+    except (OSError, ValueError):
+        return _Status()
+    return _Status(state[0], group, foreground)
 
 
 def is_alive(pid: int) -> bool:
@@ -49,21 +76,22 @@ def is_alive(pid: int) -> bool:
         os.kill(pid, 0)
     except OSError:
         return False
-    return _stat(pid)[:1] != ["Z"]
+    return _status(pid).state != "Z"
 
 
 def is_suspended(pid: int) -> bool:
     """Return whether the process is stopped, as after Ctrl-Z."""
-    return _stat(pid)[:1] == ["T"]
+    return _status(pid).state == "T"
 
 
 def is_foreground(pid: int) -> bool:
     """Return whether the process is in the terminal's foreground group.
 
-    This reads /proc, because tcgetpgrp() works only within the process's session.
+    tcgetpgrp() would work only within the process's session.
     """
-    fields = _stat(pid)
-    return not fields or fields[5] in (fields[2], "-1")
+    status = _status(pid)
+    # Without a terminal, the foreground group is -1 on Linux and 0 on macOS.
+    return status.foreground in (status.group, "-1", "0")
 
 
 def detach(work: Callable[[], int], keep: Collection[int]) -> int:

@@ -16,6 +16,7 @@ import contextlib
 import grp
 import os
 import pwd
+import re
 import shlex
 import stat
 from collections.abc import Collection, Iterator
@@ -26,6 +27,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 _ROOT = 0
 # The UID shown for an owner that is not mapped into the current container or user namespace.
 _UNMAPPED = 65534
+_MOUNTS = Path("/proc/self/mounts")
 
 
 def is_root_directory(given: str) -> bool:
@@ -59,8 +61,44 @@ def mistakes(path: Path, variable: str) -> list[str]:
         # In a parent such as /tmp, the sticky bit keeps other users from replacing a trusted user's subdirectory. It
         # does not help on `path` itself, where they could still create files that do not exist yet.
         sticky_helps = directory != whole and (below is None or below in _trusted())
-        found += _mistakes(directory, variable, sticky_helps)
+        unsafe = [*_mistakes(directory, variable, sticky_helps)]
+        if unsafe and is_on_windows_drive(directory):
+            return [_windows_mistake(whole, variable)]
+        found += unsafe
     return found
+
+
+def is_on_windows_drive(path: Path) -> bool:
+    """Return whether `path` is on a drive that WSL mounts, such as /mnt/c. By default, chmod has no effect there."""
+    try:
+        lines = _MOUNTS.read_text(encoding="utf-8", errors="replace").splitlines()
+    except OSError:
+        return False
+    # WSL 1 has drvfs as the type. WSL 2 has it in the options of 9p, or in the source of virtiofs.
+    drives = {
+        point.replace("\\040", " "): kind == "drvfs"
+        or (kind in ("9p", "virtiofs") and "drvfs" in f"{source} {options}")
+        for source, point, kind, options in (
+            fields[:4] for fields in map(str.split, lines) if len(fields) >= 4
+        )
+    }
+    whole = Path(os.path.realpath(path))
+    return next(
+        (drives[str(each)] for each in (whole, *whole.parents) if str(each) in drives), False
+    )
+
+
+def _windows_mistake(path: Path, variable: str) -> str:
+    target = "~/" + re.sub(r"[^\w.-]", "-", path.name)
+    text = (
+        f"{variable}: {path} is on a Windows drive, where WSL lets other users replace its files, and ignores "
+        f"changes of permissions. Use a directory in the Linux file system: {variable}={target}"
+    )
+    if not path.is_dir():
+        return text
+    # Drop the modes: every file there is executable, and Ansible would run an inventory or a password file.
+    copy = f"mkdir -m 700 {target} && cp -RT --no-preserve=mode {shlex.quote(str(path))} {target}"
+    return Fix(text, [on_control_node(copy, purpose="To copy the files there")])
 
 
 def _trusted() -> set[int]:

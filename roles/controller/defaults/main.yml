@@ -5,6 +5,7 @@ controller_kubespray_version: ""
 controller_kubespray_source: ""
 
 controller_python: ""
+controller_download_python: false
 
 controller_lock_file: ""
 controller_wheelhouse: ""

@@ -44,6 +44,13 @@ argument_specs:
         type: str
         default: ""
         version_added: 0.1.0
+      controller_download_python:
+        description:
+          - If no installed Python is compatible, download one with uv into C(.k8n/python) without a prompt.
+          - If V(false), the role asks at a terminal, and fails without one.
+        type: bool
+        default: false
+        version_added: 0.5.0
       controller_lock_file:
         description:
           - Requirements file with hashes, for C(pip --require-hashes). It must cover Kubespray's C(requirements.txt)
@@ -59,7 +66,7 @@ argument_specs:
         version_added: 0.1.0
       controller_proxy:
         description:
-          - Proxy for git and pip, as C(http://[USER:PASSWORD@]HOST:PORT). It never appears in command lines or
+          - Proxy for git, pip and uv, as C(http://[USER:PASSWORD@]HOST:PORT). It never appears in command lines or
             output.
           - If empty, E(https_proxy) and E(no_proxy) from the environment apply.
         type: str

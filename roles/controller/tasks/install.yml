@@ -25,6 +25,11 @@
       k8n.cluster.controller_python:
         path: "{{ _controller_kubespray }}"
         python: "{{ __controller_plan.python }}"
+        directory: "{{ __controller_plan.directory }}"
+        download: "{{ __controller_plan.download_python }}"
+        lock_file: "{{ __controller_plan.lock_file }}"
+        wheelhouse: "{{ __controller_plan.wheelhouse }}"
+        proxy: "{{ controller_proxy }}"
       register: __controller_python
 
     - name: Install the Python packages
@@ -75,7 +80,8 @@
     - name: Report the failure and the rollback
       ansible.builtin.fail:
         msg: >-
-          Nothing was changed: the incomplete installation was removed
+          {{ 'Only the downloaded Python is kept' if __controller_python | default({}) is changed
+          else 'Nothing was changed' }}: the incomplete installation was removed
           ({{ __controller_removed.removed | default([]) | join(', ') | default('nothing', true) }}). It failed at the
           task "{{ ansible_failed_task.name }}"; see the error above.
           {{ _controller_index if ansible_failed_task.name == 'Install the packages' else '' }}

@@ -11,6 +11,7 @@
     wheelhouse: "{{ controller_wheelhouse }}"
     proxy: "{{ controller_proxy }}"
     ara: "{{ controller_ara }}"
+    download_python: "{{ controller_download_python }}"
   register: __controller_plan
 
 - name: Remove the leftovers of interrupted runs

@@ -8,7 +8,8 @@ argument_specs:
     description:
       - "Example: C(ansible-playbook k8n.cluster.controller -e k8n_dir=prod)"
       - "Common options: C(kubespray_version)."
-      - See C(docs/install.md). The variables of the role C(k8n.cluster.controller) apply too.
+      - See C(docs/install.md). The variables of the role C(k8n.cluster.controller) apply too, such as
+        C(controller_download_python).
     options: &controller
       <<:
         - &dir

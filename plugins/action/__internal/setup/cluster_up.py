@@ -33,6 +33,11 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent impo
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, needs
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation import (
+    plan,
+    python_choice,
+    release,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import ending
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import masked
@@ -48,6 +53,8 @@ class ActionModule(ControllerAction):
         "path": {"type": "str", "default": ""},
         "nodes": {"type": "raw"},
         "kubespray_version": {"type": "str", "default": ""},
+        "python": {"type": "str", "default": ""},
+        "download_python": {"type": "bool", "default": False},
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -77,6 +84,10 @@ class ActionModule(ControllerAction):
         root = collection.find()
         installed = _version(root)
         needed = up.needs_controller(path, version, installed, _is_usable(root))
+        python, python_mistakes = plan.requested_python(
+            "" if needed is False else arguments["python"]
+        )
+        mistakes += python_mistakes
         if mistakes:
             raise RefusedError(
                 bulleted(mistakes),
@@ -85,6 +96,8 @@ class ActionModule(ControllerAction):
             )
         if needed is None:
             needed = self._install(path, installed)
+        agreed = arguments["download_python"]
+        downloads = needed and self._downloads_python(path, version, python, agreed)
         command = up.command(
             Parent(self._loader).argv(up.PLAYBOOK, without=("inventory",)),
             (),
@@ -96,9 +109,23 @@ class ActionModule(ControllerAction):
             "path": str(path),
             "nodes": given,
             "controller": needed,
+            "download_python": agreed or downloads,
             "new": not any((path / each).exists() for each in (source.CURRENT, deployed.FILE)),
             "command": masked(command.typed)[0],
         }
+
+    def _downloads_python(self, path: Path, version: str, python: str, agreed: bool) -> bool:
+        """Return whether a first installation will download a Python. Raises RefusedError if the user does not agree.
+
+        The controller role checks this too, but for a new cluster it runs only after the SSH login.
+        """
+        # An existing installation may need no Python, and check mode does not prompt. The role handles both.
+        if self._task.check_mode or (path / release.HOME / release.CURRENT).exists():
+            return False
+        kubespray = python_choice.expected(version)
+        return kubespray is not None and not python_choice.choose(
+            kubespray, python, path, agreed=agreed, display=display
+        )
 
     def _nodes(self) -> str:
         question = "The addresses of the machines, such as 10.10.1.2-4 10.20.1.3:"

@@ -16,11 +16,14 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     bulleted,
+    display,
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation import (
     folders,
     lock,
+    python_choice,
+    pythons,
     release,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation import (
@@ -40,11 +43,13 @@ class ActionModule(ControllerAction):
         **dict.fromkeys(("version", "source", "python", "lock_file", "wheelhouse"), _TEXT),
         "proxy": {**_TEXT, "no_log": True},
         "ara": {"type": "bool", "default": False},
+        "download_python": {"type": "bool", "default": False},
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         if strange := validation.without_inventory(self._loader):
             raise RefusedError(bulleted(strange), "Nothing was changed; see the error above.")
+        agreed = arguments.pop("download_python")
         try:
             plan = _plan.make(_plan.Wanted(**arguments), Path(sys.prefix))
         except _plan.PlanError as exc:
@@ -52,6 +57,7 @@ class ActionModule(ControllerAction):
                 str(exc),
                 f"Nothing was changed; {counted(len(exc.mistakes), 'error')} to fix, listed above.",
             ) from exc
+        downloads = self._downloads_python(plan, arguments["version"], agreed)
         home = plan.directory / release.HOME
         if home.is_dir() and not self._task.check_mode:
             try:
@@ -61,9 +67,16 @@ class ActionModule(ControllerAction):
             except OSError as exc:
                 raise RefusedError("", f"{exc.filename or home}: {exc.strerror}.") from exc
         say(plan.text())
+        if downloads:
+            asks = f", after a prompt or with -e {python_choice.OPTION}=true"
+            say(
+                f"No installed Python is suitable; one will be downloaded into {plan.directory / pythons.HOME}"
+                + (asks if self._task.check_mode and not agreed else "")
+            )
         missing = [path for path in (home, *home.parents) if not os.path.exists(path)]
         return {
             **plan.facts(),
+            "download_python": agreed or downloads,
             "first_missing": deprecations.warn_on_use(
                 str(missing[-1]) if missing else "",
                 "The return value first_missing is deprecated. Use k8n.cluster.controller_folders.",
@@ -71,3 +84,14 @@ class ActionModule(ControllerAction):
             "changed": plan.changes and self._task.check_mode,
             **({"diff": plan.diff()} if plan.changes else {}),
         }
+
+    def _downloads_python(self, plan: _plan.Plan, version: str, agreed: bool) -> bool:
+        """Return whether the installation will download a Python. Raises RefusedError if the user does not agree."""
+        kubespray = None if plan.ready else python_choice.expected(version)
+        return kubespray is not None and not python_choice.choose(
+            kubespray,
+            plan.python,
+            plan.directory,
+            agreed=agreed or self._task.check_mode,
+            display=display,
+        )

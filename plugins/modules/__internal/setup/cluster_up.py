@@ -13,6 +13,7 @@ author:
 description:
   - The first step of the playbook C(k8n.cluster.up). It checks the command line and prompts for missing input. If
     there is no terminal or E(CI) is set, it fails instead and names the variable to set.
+  - Before a first installation of Kubespray, it checks that a compatible Python is installed or may be downloaded.
   - Runs on the control node, contacts no host and writes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes
@@ -33,6 +34,16 @@ options:
       - If empty, the installed Kubespray is used.
     type: str
     default: ""
+  python:
+    description: The Python for Kubespray's virtual environment. If empty, all installed ones are considered.
+    type: str
+    default: ""
+    version_added: 0.5.0
+  download_python:
+    description: Whether a Python may be downloaded without a prompt, if no installed one is compatible.
+    type: bool
+    default: false
+    version_added: 0.5.0
 """
 
 EXAMPLES = r"""
@@ -58,6 +69,11 @@ controller:
   description: Whether Kubespray must be installed into the directory first.
   type: bool
   returned: success
+download_python:
+  description: Whether a download of Python is allowed, by O(download_python) or at the prompt.
+  type: bool
+  returned: success
+  version_added: 0.5.0
 new:
   description: Whether the directory has neither its own Kubespray nor a deployed cluster.
   type: bool

@@ -15,6 +15,8 @@ description:
     check mode.
   - Resolves the requested Kubespray version, and returns its installation directory and whether a complete
     installation exists. The role P(k8n.cluster.controller#role) performs the installation.
+  - If no installed Python is compatible, it asks whether to download one, and fails without a terminal. For a branch
+    such as C(master), C(k8n.cluster.controller_python) does so after the clone.
   - Reports all errors together. Runs on the control node and changes nothing. It queries the git repository for a tag
     or branch, unless the tag is already installed.
 extends_documentation_fragment:
@@ -56,6 +58,11 @@ options:
     description: Whether to also install ARA.
     type: bool
     default: false
+  download_python:
+    description: Whether a Python may be downloaded without a prompt, if no installed one is compatible.
+    type: bool
+    default: false
+    version_added: 0.5.0
 """
 
 EXAMPLES = r"""
@@ -123,6 +130,11 @@ python:
   type: str
   returned: success
   sample: /usr/bin/python3.12
+download_python:
+  description: Whether a download of Python is allowed, by O(download_python) or at the prompt.
+  type: bool
+  returned: success
+  version_added: 0.5.0
 lock_file:
   description: Absolute path of the lock file, or an empty string.
   type: str

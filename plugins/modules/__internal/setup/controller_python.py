@@ -15,7 +15,7 @@ description:
     and can create a virtual environment. The system Python is preferred, then the newest version.
   - Searches C(/usr/bin), E(PATH), C(~/.pyenv) and C(~/.local) (uv), and also considers the running interpreter.
   - If no interpreter is suitable, it fails and reports the versions found, the version required and what to install.
-    Changes nothing.
+    With O(directory), it first offers to download one with uv, except in check mode.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -28,6 +28,30 @@ options:
     description: Consider only this interpreter. If empty, all interpreters found are considered.
     type: path
     default: ""
+  directory:
+    description: The cluster directory. Its C(.k8n/python) is searched too, and receives a download.
+    type: path
+    version_added: 0.5.0
+  download:
+    description: Whether to download without a prompt. Nothing is downloaded if O(python) is set.
+    type: bool
+    default: false
+    version_added: 0.5.0
+  lock_file:
+    description: A file of pinned requirements with hashes. If uv is not in E(PATH), the file must list it.
+    type: str
+    default: ""
+    version_added: 0.5.0
+  wheelhouse:
+    description: A directory of wheels, from which uv is installed if it is not in E(PATH).
+    type: str
+    default: ""
+    version_added: 0.5.0
+  proxy:
+    description: The proxy for pip and uv, as C(http://[USER:PASSWORD@]HOST:PORT).
+    type: str
+    default: ""
+    version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -24,6 +24,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     warn,
 )
 
+from ..._files.safe_directory import is_on_windows_drive
+
 NAME = "ansible.cfg"
 SYSTEM = Path("/etc/ansible") / NAME
 # The reasons why Ansible does not read a candidate file.
@@ -160,15 +162,23 @@ def _world_writable(path: Path, instead: str) -> Problem:
     status = path.parent.stat()
     # Do not suggest chmod for a directory that is shared on purpose (such as /tmp) or owned by another user.
     shared = status.st_mode & stat.S_ISVTX or os.geteuid() not in (0, status.st_uid)
+    if is_on_windows_drive(path.parent):
+        fix: str = Fix(
+            "WSL ignores changes of permissions on a Windows drive. Move the directory to the Linux file system, or "
+            "point ANSIBLE_CONFIG at the file.",
+            [on_control_node(f"export ANSIBLE_CONFIG={shlex.quote(str(path))}")],
+        )
+    elif shared:
+        fix = "Move the file to a directory that you own, and run Ansible from there."
+    else:
+        fix = Fix(
+            "Remove write permission for other users.",
+            [on_control_node(["chmod", "o-w", str(path.parent)])],
+        )
     return warn(
         "config_world_writable",
         f"{path} is not read, because {path.parent} is world-writable; {instead}.",
-        "Move the file to a directory that you own, and run Ansible from there."
-        if shared
-        else Fix(
-            "Remove write permission for other users.",
-            [on_control_node(["chmod", "o-w", str(path.parent)])],
-        ),
+        fix,
     )
 
 

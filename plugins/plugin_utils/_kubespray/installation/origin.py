@@ -24,8 +24,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 from ..._text import secrets
 from ..._text.outside import printable
 from .. import collection
+from . import install_commands, tree
 from . import proxy as _proxy
-from . import tree
 
 INSTALLED = "installed"
 _FOLDER = re.compile(r"[/~]|\.\.?(/|$)")
@@ -147,11 +147,7 @@ def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
         raise OriginError(
             Fix(
                 "git is not installed, but is required to download Kubespray.",
-                [
-                    on_control_node(
-                        "apt-get install git", user="root", purpose="For Debian or Ubuntu"
-                    )
-                ],
+                [install_commands.for_package("git")],
             )
         )
     try:

@@ -167,9 +167,8 @@ def _make(wanted: Wanted, running: Path) -> Plan:
         mistakes.append(f"controller_lock_file: {lock_file} is not a file.")
     if wheelhouse and not os.path.isdir(wheelhouse):
         mistakes.append(f"controller_wheelhouse: {wheelhouse} is not a directory.")
-    python = shutil.which(os.path.expanduser(wanted.python)) if wanted.python else None
-    if wanted.python and not (python and pythons.probe(python)):
-        mistakes.append(f"controller_python: {wanted.python} is not a working Python 3.")
+    python, python_mistakes = requested_python(wanted.python)
+    mistakes += python_mistakes
     mistakes += directories.inside_mistakes(directory, OWN)
     home = directory / release.HOME
     complete, half_made = ([], []) if unfit else _releases(home)
@@ -212,13 +211,21 @@ def _make(wanted: Wanted, running: Path) -> Plan:
         ready=sound is not None,
         current=current,
         complete=complete,
-        python=python or "",
+        python=python,
         lock_file=lock_file,
         wheelhouse=wheelhouse,
         requirements=release.extra_requirements(wanted.ara),
         half_made=half_made,
         obsolete=[path for path in complete if path not in keep] if chosen != current else [],
     )
+
+
+def requested_python(name: str) -> tuple[str, list[str]]:
+    """Return the path of controller_python, or "" if it is not set, and an error if it does not work."""
+    path = shutil.which(os.path.expanduser(name)) if name else None
+    if name and not (path and pythons.probe(path)):
+        return "", [f"controller_python: {name} is not a working Python 3."]
+    return path or "", []
 
 
 def _origin(wanted: Wanted, complete: list[Path], unfit: bool) -> Origin:

@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Find the Python interpreters on this machine, and choose one for the ansible-core that Kubespray requires."""
+"""Find the Python interpreters on this machine, and choose one for the ansible-core that Kubespray requires.
+
+This file must run on Python 3.8: see old_python.py.
+"""
 
 from __future__ import annotations
 
@@ -13,16 +16,16 @@ import contextlib
 import json
 import os
 import re
-import shutil
 import subprocess
 import sys
 from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Command, Fix
 
 from ..collection import TESTED_VERSION, Kubespray
+from . import install_commands
 from .core_pythons import CORE_PYTHONS
 
 # The import can fail only in ansible-test's import check, because ansible-core itself depends on packaging.
@@ -31,6 +34,9 @@ with contextlib.suppress(ImportError):
 
 # The system Python is preferred, because it gets the distribution's security updates.
 SYSTEM = Path("/usr/bin")
+# The directory for downloaded Pythons, relative to the cluster directory.
+HOME = Path(".k8n") / "python"
+UNSUITABLE = "No installed Python is compatible with this Kubespray; see the error above."
 _HOMES = (".pyenv/versions/*/bin", ".local/share/uv/python/*/bin", ".local/bin")
 _NAME = re.compile(r"python3(\.[0-9]+)?")
 _PROBE = """
@@ -46,7 +52,17 @@ _PROBE_SECONDS = 20
 
 
 class PythonError(Exception):
-    """No suitable Python is installed. The message explains how to install one."""
+    """No Python can run this Kubespray. The message includes the fix."""
+
+
+class MissingError(PythonError):
+    """No suitable Python is installed. `why` has the required and the found versions, and `commands` install one."""
+
+    def __init__(self, why: str, commands: list[Command]) -> None:
+        super().__init__(
+            Fix(f"{why} Install a supported Python, then run the playbook again.", commands)
+        )
+        self.why, self.commands = why, commands
 
 
 @dataclass(frozen=True)
@@ -79,9 +95,29 @@ def probe(path: str) -> Python | None:
         major, minor, micro = found["version"]
         # Default to True: if `path` is a wrapper script that prints its own JSON, this key may be missing.
         usual = found.get("usual", True)
-        return Python(str(found["path"]), (major, minor, micro), found["venv"], usual)
+        return Python(_target(str(found["path"])), (major, minor, micro), found["venv"], usual)
     except (OSError, ValueError, KeyError, subprocess.SubprocessError):
         return None
+
+
+def _target(path: str) -> str:
+    """Return the file that `path` links to. Some of uv's builds cannot create a venv if started through a link.
+
+    Links to directories are kept if possible: Homebrew's path through opt/ survives an upgrade, unlike its target.
+    """
+    real = os.path.realpath(path)
+    while os.path.islink(path) and os.path.exists(path):
+        path = os.path.normpath(os.path.join(os.path.dirname(path), os.readlink(path)))
+        if os.path.realpath(path) != real:
+            return real
+    return path
+
+
+def in_cluster_directory(directory: Path) -> list[Python]:
+    """Return the working Pythons that were downloaded into a cluster directory."""
+    paths = sorted((directory / HOME).glob("cpython-*/bin/python3"))
+    # Skip uv's link for each minor version. It is absolute, so in a copied directory it leads to the original.
+    return [*filter(None, (probe(str(path)) for path in paths if not path.parents[1].is_symlink()))]
 
 
 def on_this_machine(search_path: str) -> list[Python]:
@@ -129,24 +165,36 @@ def _holds(window: SpecifierSet, core: str) -> bool:
     return any(window.contains(f"{core}.{patch}") for patch in range(100))
 
 
-def wanted(kubespray: Kubespray, asked_for: str, search_path: str) -> Python:
-    """Choose the Python for a Kubespray: `asked_for` if given, else the best installed one. Raises PythonError."""
+def wanted(
+    kubespray: Kubespray, asked_for: str, search_path: str, directory: Path | None = None
+) -> Python:
+    """Choose the Python for a Kubespray: `asked_for` if given, else the best installed one. Raises PythonError.
+
+    `directory` is the cluster directory that will use it.
+    """
     window = kubespray.ansible_core
     if is_too_old(window):
         raise PythonError(
             f"Kubespray {kubespray.version} requires ansible-core {kubespray.window}; this collection runs on "
             f"{next(iter(CORE_PYTHONS))} and later. Choose a newer Kubespray, such as {TESTED_VERSION}."
         )
-    candidates = filter(None, [probe(asked_for)]) if asked_for else on_this_machine(search_path)
-    pythons = list(candidates)
+    pythons = [*filter(None, [probe(asked_for)])] if asked_for else on_this_machine(search_path)
+    if directory and not asked_for:
+        # Never depend on the Python of another cluster directory, which may be deleted.
+        shared = (python for python in pythons if f"/{HOME}/" not in python.path)
+        pythons = [*in_cluster_directory(directory), *shared]
     chosen = choose(pythons, window)
     if chosen is None:
-        fix = no_python_error(pythons, window, _apt_packages())
-        raise PythonError(
-            Fix(
-                f"Kubespray {kubespray.version} requires ansible-core {kubespray.window}, which {fix.text}",
-                fix.commands,
-            )
+        low, high = bounds(window)
+        span = f"3.{low} or later" if high is None else f"3.{low} to 3.{high}"
+        found = [
+            f"{python.text} ({python.path}{'' if python.venv else ', without venv'})"
+            for python in sorted(pythons, key=lambda python: python.version)
+        ]
+        raise MissingError(
+            f"Kubespray {kubespray.version} requires ansible-core {kubespray.window}, which runs on Python {span} "
+            f"with venv; found {', '.join(found) or 'none'}.",
+            commands(window),
         )
     return chosen
 
@@ -164,42 +212,8 @@ def choose(pythons: Iterable[Python], window: SpecifierSet) -> Python | None:
     return fitting[0] if fitting else None
 
 
-def no_python_error(
-    pythons: Iterable[Python], window: SpecifierSet, packages: Iterable[str]
-) -> Fix:
-    """Build the error for "no compatible Python": required versions, found versions and install commands.
-
-    `packages` are the package names that apt offers.
-    """
+def commands(window: SpecifierSet) -> list[Command]:
+    """Return alternative commands that install a Python for the ansible-core range `window` on this machine."""
     low, high = bounds(window)
-    span = f"3.{low} or later" if high is None else f"3.{low} to 3.{high}"
-    found = [
-        f"{python.text} ({python.path}{'' if python.venv else ', without venv'})"
-        for python in sorted(pythons, key=lambda python: python.version)
-    ]
-    minors = range(low if high is None else high, low - 1, -1)
-    offered = set(packages)
-    by_apt = next((f"python3.{n}" for n in minors if f"python3.{n}-venv" in offered), None)
-    commands = (
-        [on_control_node(f"apt-get install {by_apt} {by_apt}-venv", user="root")]
-        if by_apt
-        else [
-            on_control_node(f"uv python install 3.{minors[0]}", purpose="With uv"),
-            on_control_node(f"pyenv install 3.{minors[0]}", purpose="Or with pyenv"),
-        ]
-    )
-    return Fix(
-        f"runs on Python {span} with venv; found {', '.join(found) or 'none'}. Install a supported Python, "
-        "then run the playbook again.",
-        commands,
-    )
-
-
-def _apt_packages() -> list[str]:
-    """Return the python3.* package names that apt offers, or [] without apt."""
-    if not shutil.which("apt-cache"):
-        return []
-    done = subprocess.run(
-        ["apt-cache", "pkgnames", "python3."], capture_output=True, check=False, text=True
-    )
-    return done.stdout.split()
+    methods = install_commands.for_python(low, high or low)
+    return [command for method in methods for command in method.commands]

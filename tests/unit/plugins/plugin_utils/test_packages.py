@@ -70,7 +70,9 @@ def test_no_import_cycle_between_modules(package: Path) -> None:
 
 def test_each_top_level_file_in_plugin_utils_defines_exactly_one_action_base_class() -> None:
     loose = {
-        path: ast.parse(path.read_text(encoding="utf-8")) for path in PLUGIN_UTILS.glob("*.py")
+        path: ast.parse(path.read_text(encoding="utf-8"))
+        for path in PLUGIN_UTILS.glob("*.py")
+        if path.stem != "__init__"
     }
     bases = {
         path: [

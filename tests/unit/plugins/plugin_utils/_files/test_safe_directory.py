@@ -7,6 +7,7 @@ from __future__ import annotations
 import grp
 import os
 import pwd
+import subprocess
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -138,3 +139,45 @@ def test_directory_owned_by_the_invoking_user_is_accepted_when_running_under_sud
     monkeypatch.setenv("SUDO_UID", "x")
     assert len(mistakes(home / "prod", "k8n_dir")) == 1
     assert safe_directory.root_mistake("x", "//").startswith("x is '//', which is the root")
+
+
+def mount(monkeypatch: pytest.MonkeyPatch, home: Path, *lines: str) -> None:
+    """Use a mock of /proc/self/mounts, because WSL cannot run here."""
+    (home / "mounts").write_text("\n".join(["/dev/sdc / ext4 rw 0 0", *lines]))
+    monkeypatch.setattr(safe_directory, "_MOUNTS", home / "mounts")
+
+
+@pytest.mark.parametrize(
+    ("line", "is_drive"),
+    [
+        ("C:\\134 /mnt/c drvfs rw,noatime 0 0", True),
+        ("C:\\134 /mnt/c 9p rw,aname=drvfs;path=C:\\;uid=1000 0 0", True),
+        ("drvfsaC0 /mnt/c virtiofs rw 0 0", True),
+        ("share /mnt/c 9p rw,trans=virtio 0 0", False),
+        ("C:\\134 /mnt/c drvfs rw 0 0\ntmpfs /mnt/c/Users tmpfs rw 0 0", False),
+    ],
+)
+def test_windows_drive_is_recognized_by_its_mount(
+    home: Path, monkeypatch: pytest.MonkeyPatch, line: str, is_drive: bool
+) -> None:
+    mount(monkeypatch, home, line)
+    assert safe_directory.is_on_windows_drive(Path("/mnt/c/Users/me")) == is_drive
+
+
+def test_directory_on_a_windows_drive_is_copied_instead_of_changed(
+    home: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    prod = home / "c" / "my prod"
+    prod.mkdir(parents=True)
+    (prod / "hosts.ini").touch()
+    for path in (prod.parent, prod, prod / "hosts.ini"):
+        path.chmod(0o777)
+    mount(monkeypatch, home, f"C: {prod.parent} drvfs rw 0 0")
+    (new,) = mistakes(prod / "new", "k8n_dir")
+    assert new.endswith("Use a directory in the Linux file system: k8n_dir=~/new")
+
+    (existing,) = mistakes(prod, "k8n_dir")
+    subprocess.run(["sh", "-ec", existing.splitlines()[-1]], env={"HOME": str(home)}, check=True)
+
+    assert mistakes(home / "my-prod", "k8n_dir") == []
+    assert (home / "my-prod/hosts.ini").stat().st_mode & 0o111 == 0

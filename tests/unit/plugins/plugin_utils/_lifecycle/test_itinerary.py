@@ -89,7 +89,7 @@ def release(
 def python(monkeypatch: pytest.MonkeyPatch) -> None:
     found = pythons.Python("/usr/bin/python3", (3, 11, 2), True)
     monkeypatch.setattr(pythons, "on_this_machine", lambda _path: [found])
-    monkeypatch.setattr(pythons, "_apt_packages", list)
+    monkeypatch.setattr("shutil.which", {"uv": "/usr/bin/uv"}.get)
 
 
 @pytest.fixture
@@ -239,9 +239,7 @@ cluster cannot upgrade to this release.
    - Kubespray 2.30.0 requires ansible-core >=2.20,<2.21, which runs on Python 3.12 to 3.14 with venv; found 3.11.2 \
 (/usr/bin/python3). Install a supported Python, then run the playbook again.
      With uv, run on the control node:
-       uv python install 3.14
-     Or with pyenv, run on the control node:
-       pyenv install 3.14"""
+       uv python install 3.14"""
     )
 
 

@@ -257,3 +257,14 @@ def test_fix_does_not_suggest_running_from_a_world_writable_directory(home: Path
         "To use this file, point ANSIBLE_CONFIG at it.",
         [on_control_node(f"export ANSIBLE_CONFIG={beside}")],
     )
+
+
+def test_fix_on_a_windows_drive_is_ansible_config_instead_of_chmod(
+    home: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(config_files, "is_on_windows_drive", lambda _path: True)
+    make(path := home / "work" / "ansible.cfg")
+    path.parent.chmod(0o777)
+    [problem] = config_files.check(places(home, None), {})
+    assert problem["commands"] == [on_control_node(f"export ANSIBLE_CONFIG={path}")]
+    assert config_files.check(places(home, path, {"ANSIBLE_CONFIG": str(path)}), {}) == []

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import shutil
 import sys
 from pathlib import Path
 
@@ -73,29 +74,47 @@ def test_unsuitable_pythons_are_not_chosen(found: list[Python]) -> None:
     assert pythons.choose(found, V2_31) is None
 
 
-def test_error_lists_required_and_found_pythons_and_apt_packages() -> None:
+def test_error_lists_the_required_and_the_found_pythons(monkeypatch: pytest.MonkeyPatch) -> None:
     found = [Python("/usr/bin/python3", (3, 11, 2), False), PYENV[0]]
-    offered = ["python3.11", "python3.11-venv", "python3.9-venv"]
-    assert pythons.no_python_error(found, V2_31, offered) == (
+    monkeypatch.setattr(pythons, "on_this_machine", lambda _path: found)
+    with pytest.raises(pythons.MissingError) as caught:
+        pythons.wanted(kubespray(">=2.18,<2.19"), "", "")
+    assert caught.value.why.endswith(
         "runs on Python 3.11 to 3.13 with venv; found 3.9.0 (/home/me/.pyenv/versions/3.9.0/bin/python3), "
-        "3.11.2 (/usr/bin/python3, without venv). "
-        "Install a supported Python, then run the playbook again.\nRun on the control node as root:\n"
-        "  apt-get install python3.11 python3.11-venv"
+        "3.11.2 (/usr/bin/python3, without venv)."
     )
 
 
-def test_uv_and_pyenv_are_suggested_if_apt_has_no_suitable_python() -> None:
-    assert pythons.no_python_error([], V2_31, ["python3.9-venv"]) == (
-        "runs on Python 3.11 to 3.13 with venv; found none. "
-        "Install a supported Python, then run the playbook again.\nWith uv, "
-        "run on the control node:\n  uv python install 3.13\n"
-        "Or with pyenv, run on the control node:\n  pyenv install 3.13"
+def test_ansible_core_newer_than_any_known_release_has_no_maximum_python_version(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(pythons, "on_this_machine", lambda _path: [])
+    with pytest.raises(pythons.MissingError, match=r"Python 3\.13 or later with venv; found none"):
+        pythons.wanted(kubespray(">=2.30"), "", "")
+
+
+@pytest.mark.parametrize(
+    ("link", "target", "expected"),
+    [
+        ("bin/python3", "../Cellar/3.12.1/bin/python3.12", "Cellar/3.12.1/bin/python3.12"),
+        ("bin/python3", "../opt/bin/python3.12", "opt/bin/python3.12"),
+        ("opt/python3", "../3.12.1/bin/python3.12", "Cellar/3.12.1/bin/python3.12"),
+    ],
+    ids=["file link", "directory link is kept", "target above a directory link"],
+)
+def test_linked_python_is_replaced_by_its_target(
+    tmp_path: Path, link: str, target: str, expected: str
+) -> None:
+    program = tmp_path / "Cellar/3.12.1/bin/python3.12"
+    program.parent.mkdir(parents=True)
+    program.write_text(
+        """#!/bin/sh\necho '{"path": "'"$0"'", "version": [3, 12, 1], "venv": true}'\n"""
     )
-
-
-def test_ansible_core_newer_than_any_known_release_has_no_maximum_python_version() -> None:
-    said = pythons.no_python_error([], SpecifierSet(">=2.30"), [])
-    assert said.startswith("runs on Python 3.13 or later with venv; found none.")
+    program.chmod(0o755)
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "opt").symlink_to("Cellar/3.12.1")
+    (tmp_path / link).symlink_to(target)
+    assert pythons.probe(str(tmp_path / link)) == Python(str(tmp_path / expected), (3, 12, 1), True)
 
 
 def test_python_discovery_finds_the_base_interpreter_of_the_running_venv() -> None:
@@ -166,15 +185,14 @@ def kubespray(window: str) -> Kubespray:
 
 def test_requested_python_is_rejected_if_unsupported(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(pythons, "probe", lambda path: Python(path, (3, 9, 2), True))
-    monkeypatch.setattr(pythons, "_apt_packages", list)
+    monkeypatch.setattr(shutil, "which", {"uv": "/usr/bin/uv"}.get)
     with pytest.raises(pythons.PythonError) as caught:
         pythons.wanted(kubespray(">=2.18,<2.19"), "/opt/python3", "")
     assert str(caught.value) == (
         "Kubespray 9.9.9 requires ansible-core >=2.18,<2.19, which runs on Python 3.11 to 3.13 with venv; "
         "found 3.9.2 (/opt/python3). "
         "Install a supported Python, then run the playbook again.\nWith uv, "
-        "run on the control node:\n  uv python install 3.13\n"
-        "Or with pyenv, run on the control node:\n  pyenv install 3.13"
+        "run on the control node:\n  uv python install 3.13"
     )
 
 
