@@ -49,7 +49,7 @@ def for_package(name: str) -> Command:
 
 def for_python(low: int, high: int) -> list[Method]:
     """Return alternative methods to install a Python from 3.`low` to 3.`high`. The last one needs no root."""
-    methods = []
+    methods: list[Method] = []
     for tool, steps, python, minor in _methods(range(high, low - 1, -1)):
         first = f"Or with {tool}" if methods else f"With {tool}"
         commands = [

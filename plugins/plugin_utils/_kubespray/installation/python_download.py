@@ -50,9 +50,10 @@ class Sources:
 def minor(kubespray: Kubespray, wheelhouse: str) -> int:
     """Return the Python 3 minor version to download: the newest suitable one, preferably with wheels available."""
     low, high = pythons.bounds(kubespray.ansible_core)
-    suitable = {*range(low, (high or low) + 1)}
+    suitable = set(range(low, (high or low) + 1))
     names = " ".join(path.name for path in Path(wheelhouse).glob("*.whl")) if wheelhouse else ""
-    return max(suitable & {*map(int, _BINARY_WHEEL.findall(names))} or suitable)
+    with_wheels = {int(each) for each in _BINARY_WHEEL.findall(names)}
+    return max(suitable & with_wheels or suitable)
 
 
 def install(kubespray: Kubespray, directory: Path, sources: Sources) -> pythons.Python:
