@@ -124,6 +124,11 @@
       when: >-
         deploy_container_engine
         | default('k8s_cluster' in group_names or etcd_deployment_type | default('host') == 'docker') is truthy
+      register: __k8n_runtime
+
+    - name: Test the drain that precedes the uninstallation
+      ansible.builtin.include_tasks: tasks/try_drain.yml
+      when: __k8n_runtime.drains | default(false) and groups.kube_control_plane | default([]) | length > 0
 
 # If kubelet.env exists, Kubespray assumes that the kubelet is installed, and restarts it when resolv.conf changes. The
 # systemd unit is written later, so after a run that was interrupted between the two, that restart would fail.

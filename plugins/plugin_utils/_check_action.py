@@ -35,6 +35,7 @@ from ._progress.report import has_rescue
 from ._ssh import latency as _latency
 from ._ssh.become import Secret, knows_wrapped_prompt, sudo_settings
 from ._ssh.connection import ShellError, measure, through_channel, timeouts_of
+from ._ssh.interpreter import rediscovering
 from ._ssh.module_result import cleaned
 from ._text.outside import show
 
@@ -141,8 +142,11 @@ class CheckAction(ActionBase):
 
         Raises ModuleError if the module could not run, or if its result has no measurements.
         """
-        result: dict[str, Any] = self._execute_module(
-            module_name=f"k8n.cluster.{name}", module_args=arguments, task_vars=variables
+        result = rediscovering(
+            lambda: self._execute_module(
+                module_name=f"k8n.cluster.{name}", module_args=arguments, task_vars=variables
+            ),
+            variables,
         )
         python = self._discovered_interpreter if self._discovered_interpreter_key else None
         result = cleaned(result, self.host_name(variables), python)

@@ -15,6 +15,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import DIAGNOSE, Fix, on_host
 
 from ._controller_action import say
+from ._ssh.interpreter import rediscovering
 from ._ssh.module_result import cleaned
 
 
@@ -29,7 +30,10 @@ class HostModule(ActionBase):
     ) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
-        found = self._execute_module(task_vars=variables, wrap_async=self._task.async_val)
+        found = rediscovering(
+            lambda: self._execute_module(task_vars=variables, wrap_async=self._task.async_val),
+            variables,
+        )
         host = str(self._task.delegate_to or variables.get("inventory_hostname"))
         python = self._discovered_interpreter if self._discovered_interpreter_key else None
         result = {**result, **cleaned(found, host, python)}

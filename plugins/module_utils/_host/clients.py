@@ -41,6 +41,8 @@ def file(
 
 
 def chart(entry: Mapping[str, Any], proxies: Mapping[str, str], seconds: float) -> dict[str, Any]:
+    if os.path.isfile(os.path.expanduser(entry.get("cached", ""))):
+        return {}
     if entry["client"] == "helm":
         # Use only the two proxy URLs, because Kubespray passes neither no_proxy nor SSL_CERT_FILE to Helm.
         proxies = {key: proxies.get(key, "") for key in ("http_proxy", "https_proxy")}

@@ -171,10 +171,15 @@ def _initialized(programs: Path, admin: Path, timeouts: dict[str, str]) -> bool 
 
 
 def _read_only(path: Path) -> bool:
+    """Return whether root cannot write a sysctl. Opening it changes nothing, and also reveals a denial by an LSM."""
     try:
-        return bool(os.statvfs(str(path)).f_flag & os.ST_RDONLY)
-    except OSError:
-        return False
+        if os.statvfs(str(path)).f_flag & os.ST_RDONLY:
+            return True
+        if os.geteuid() == 0:
+            os.close(os.open(str(path), os.O_WRONLY))
+    except OSError as exc:
+        return isinstance(exc, PermissionError)
+    return False
 
 
 def _controllers(root: Path) -> list[str] | None:

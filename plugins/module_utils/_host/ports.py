@@ -18,6 +18,7 @@ import struct
 from pathlib import Path
 from typing import Any, Iterator, Mapping, NamedTuple
 
+from . import owned
 from .files import text
 from .processes import pids, process
 
@@ -39,6 +40,7 @@ class _Bound(NamedTuple):
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
     """Return "taken", with {port, protocol, address, process, pid, unit} for each bound port in wants["ports"].
 
+    An entry also has "own" if its process runs in a pod, or is a service that Kubespray installed.
     process, pid and unit are None if no owner is visible: only root sees all processes, and the kernel itself holds
     tunnel ports. "taken" is None if the socket tables cannot be read. `root` is the file system root.
     """
@@ -56,7 +58,14 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
         if (socket_.protocol, socket_.port) in wanted
     ]
     owners = _owners(root / "proc", {socket_.inode for socket_ in bound})
-    return {"taken": [_entry(socket_, owners, root / "proc") for socket_ in bound[:_MAX_TAKEN]]}
+    taken = [_entry(socket_, owners, root / "proc") for socket_ in bound[:_MAX_TAKEN]]
+    services = owned.services(wants, root)
+    for each in taken:
+        if each["pid"] and (
+            each["process"] in services or owned.in_pod(root / f"proc/{each['pid']}")
+        ):
+            each["own"] = True
+    return {"taken": taken}
 
 
 def _bound(protocol: str, table: str) -> Iterator[_Bound]:

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any, Mapping
 
 from .files import text
+from .processes import running
 
 _X86_64_V2 = {"cx16", "lahf_lm", "pni", "popcnt", "sse4_1", "sse4_2", "ssse3"}
 _HEAD_BYTES = 16384
@@ -24,7 +25,7 @@ _ROOT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 
 def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
-    """Return whether the required interfaces and files exist, and details of glibc, ping, the CPU and dnf.
+    """Return whether the required interfaces and files exist, and details of glibc, ping, resolved, CPU and dnf.
 
     "interfaces" and "files" map each name to whether it exists, or to None if unknown.
     """
@@ -33,6 +34,7 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
         "files": {name: _exists(name) for name in wants.get("required_files", ())},
         "glibc": _glibc(),
         "ping": bool(shutil.which("ping") or shutil.which("ping", path=_ROOT_PATH)),
+        "resolved": bool(running(frozenset({"systemd-resolved.service"}), Path("/"))),
         "cpu_lacks": cpu_lacks(text("/proc/cpuinfo", _HEAD_BYTES) or ""),
         "dnf_python": dnf_python(shutil.which("dnf")),
     }

@@ -13,6 +13,7 @@ import re
 from pathlib import Path
 from typing import Any, Mapping
 
+from . import owned
 from .files import merged, names, text, there
 from .processes import running
 
@@ -52,8 +53,8 @@ _ETCD = "/var/lib/etcd"
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
     """Return the leftover cluster "paths", and the running "units" of Kubernetes distributions and runtimes.
 
-    "units" is None if the host has no systemd. "node_name" is the kubelet's --hostname-override, or None. `root` is the
-    file system root.
+    "units" is None if the host has no systemd. "node_name" is the kubelet's --hostname-override, or None. "own", if
+    present, lists the services that Kubespray installed. `root` is the file system root.
     """
     etcd = wants.get("etcd_data_dir") or _ETCD
     paths = [path for path in (*_PATHS, f"{etcd}/member") if there(root / path[1:])]
@@ -64,6 +65,7 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
         "paths": paths + [f"{_NETWORKS}/{network}" for network in networks[:_MAX_NETWORKS]],
         "units": running(_UNITS, root),
         "node_name": name and name.group(1)[:253],
+        **({"own": own} if (own := owned.services(wants, root)) else {}),
         **({"commands": commands} if (commands := _commands(root)) else {}),
     }
 

@@ -15,8 +15,12 @@ from typing import Any
 
 from ansible import constants as C
 
+from .module_failure import NO_PYTHON
+
 # The fact in which Ansible caches the discovered interpreter.
 FACT = "discovered_interpreter_python"
+# The exit status of a shell that cannot find a command.
+_NOT_FOUND = 127
 _MODES = ("", "auto", "auto_silent")
 
 
@@ -39,3 +43,22 @@ def search(variables: Mapping[str, Any]) -> str:
     """Return a POSIX shell command that prints the first available Python, in ansible-core's discovery order."""
     names = C.config.get_config_value("INTERPRETER_PYTHON_FALLBACK", variables=variables)
     return " || ".join(f"command -v {shlex.quote(name)}" for name in names)
+
+
+def rediscovering(run: Callable[[], dict[str, Any]], variables: dict[str, Any]) -> dict[str, Any]:
+    """Run a module. If its cached interpreter no longer exists, as after a reinstall, discover one and run it again.
+
+    `variables` are the task variables that `run` passes to Ansible. The retry is safe: the module never started.
+    """
+    result = run()
+    facts = variables.get("ansible_facts") or {}
+    error = " ".join(str(result.get(key)) for key in ("msg", "module_stderr", "module_stdout"))
+    if (
+        result.get("rc") == _NOT_FOUND
+        and NO_PYTHON.search(error)
+        and FACT in facts
+        and str(facts[FACT]) in error
+    ):
+        variables["ansible_facts"] = {name: each for name, each in facts.items() if name != FACT}
+        return run()
+    return result

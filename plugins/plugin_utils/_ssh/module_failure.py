@@ -24,7 +24,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 
 from .unreachable import relevant_lines
 
-_NO_PYTHON = re.compile(
+NO_PYTHON = re.compile(
     r"python[\d.]*'?: (\S+: )?(not found|command not found|No such file or directory)"
     r"|module interpreter '[^']*' was not found"
 )
@@ -49,7 +49,7 @@ def module_failure(result: Mapping[str, Any], host: str = "all") -> Problem:
     keys = ("module_stderr", "module_stdout") if "module_stdout" in result else ("msg",)
     streams = [str(result.get(key) or "") for key in keys]
     lines = [line for stream in streams for line in relevant_lines(stream)]
-    if missing := next(filter(_NO_PYTHON.search, lines), None):
+    if missing := next(filter(NO_PYTHON.search, lines), None):
         return _python(f"Ansible cannot find Python on this host: {missing.rstrip('.')}.")
     if old := next(filter(_OLD_PYTHON.search, reversed(lines)), None):
         return _python(f"This host's Python is too old for this Ansible: {old.rstrip('.')}.")

@@ -5,6 +5,11 @@
   ansible.builtin.include_tasks: python.yml
   when: __prepare_host.python | length == 0
 
+# This is an include, because Ansible evaluates the condition of a meta task for only one host.
+- name: Discard a cached interpreter path that may be wrong
+  ansible.builtin.include_tasks: rediscover.yml
+  when: __prepare_host.python | length == 0 or 'cached_python' in __prepare_host
+
 # Modules need Python, so check mode stops here on a host without it.
 - name: Configure the hostname and sudo
   when: __prepare_host.python | length > 0 or not ansible_check_mode

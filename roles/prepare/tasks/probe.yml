@@ -16,6 +16,7 @@
     say os "$(. /etc/os-release && echo "$ID $VERSION_ID")"
     say container "$(systemd-detect-virt --container)"
     say python "$({{ _prepare_find_python }})"
+    test -x {{ ansible_facts.discovered_interpreter_python | default('/bin/sh') | quote }} || say cached_python missing
     say sudo "$(command -v sudo)"
     sudo -n -k true > /dev/null 2>&1
     say sudo_rc "$?"

@@ -35,8 +35,3 @@
     executable: /bin/sh
   changed_when: true
   when: not ansible_check_mode
-
-# If an earlier play ran before Python was installed, Ansible may have cached the path of an interpreter that does not
-# exist.
-- name: Reset Python interpreter discovery
-  ansible.builtin.meta: clear_facts

@@ -52,4 +52,4 @@ class ActionModule(ControllerAction):
             raise RefusedError(
                 "\n".join(text.refusals(refused)), "Kubespray was not started. See REFUSED above."
             )
-        return {"others": found.others}
+        return {"others": found.others, "drains": found.drains}

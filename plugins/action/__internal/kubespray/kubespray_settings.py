@@ -29,12 +29,16 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import (
     variable_names,
     versions,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.prediction import usage
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.prediction import (
+    string_booleans,
+    usage,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
     booleans,
     collect,
     downloads,
     images,
+    unloaded,
     unread,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
@@ -75,18 +79,28 @@ class ActionModule(ControllerAction):
                 versions.read(kubespray.version, values.text("kube_version"), values.raw),
                 images.mirrors_format_error(values),
                 *self._given(root, found, values, directory),
+                not_loaded=lambda: self._not_loaded(root, values),
             )
             settings = collect.settings(kubespray, cluster)
             judged.add(download_checks.CHECKS, download_checks.judge(values, settings["downloads"]))
             named = {each["message"].split()[0] for each in judged.problems}
             unnamed = {name: value for name, value in found.items() if name not in named}
             misshapen = isolated("setting_invalid", shapes.find, root, unnamed, values, directory)
-            judged.join(evaluate.judge(values, misshapen))
+            judged.join(evaluate.judge(values, misshapen, root))
             return {**settings, **judged.as_result()}
         except collection.KubesprayError:
             # Return empty settings instead of failing: the controller_check task reports a broken Kubespray
             # installation, and how to fix it.
             return _nothing()
+
+    def _not_loaded(self, root: Path, values: Values) -> list[unloaded.Unloaded]:
+        try:
+            known = variable_names.known(root).names
+        except OSError:
+            # _given() reports the same error as an unknown result of the same check.
+            return []
+        layout = unloaded.Layout.of_run(self._task.get_variable_manager())
+        return unloaded.Search(layout, self._loader, known, values).find()
 
     def _given(
         self, root: Path, found: dict[str, Any], values: Values, directory: Path | None
@@ -95,12 +109,13 @@ class ActionModule(ControllerAction):
         # Before ansible-core 2.19 this setting does not exist, and non-boolean conditionals are always allowed.
         strict = not getattr(C, "ALLOW_BROKEN_CONDITIONALS", True)
         try:
+            as_text = booleans.find(found, root, directory, strict=strict)
             return (
                 [
                     *unread.find(found, variable_names.known(root), directory),
                     *usage.among(root, found, values, directory),
                 ],
-                booleans.find(found, root, directory, strict=strict),
+                string_booleans.with_failures(as_text, root, values) if strict else as_text,
             )
         except OSError as exc:
             why = f"Kubespray's file {exc.filename} cannot be read: {exc.strerror}."

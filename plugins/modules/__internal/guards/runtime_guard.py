@@ -59,6 +59,11 @@ others:
   type: list
   elements: str
   sample: [docker]
+drains:
+  description: Whether Kubespray would try to drain the host before it uninstalls them.
+  returned: success, unless O(inspect_only=true)
+  type: bool
+  version_added: 0.5.0
 inspection:
   description: What the host has reported, for C(k8n.cluster.cluster_plan).
   returned: with O(inspect_only=true)

@@ -275,6 +275,11 @@ selinux_state:
   type: str
   returned: always
   sample: permissive
+containerd_selinux:
+  description: The value of C(containerd_enable_selinux).
+  type: bool
+  returned: always
+  version_added: 0.5.0
 directories:
   description: The directories on the hosts.
   type: dict

@@ -25,6 +25,7 @@ from ..._text.words import some
 from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 from . import download_causes as causes
+from . import refusals
 
 CHECKS: tuple[Check, ...] = (
     Check(
@@ -182,11 +183,15 @@ def _charts(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     failures = {each["url"]: each for each in found.get("failed_charts", ())}
     for chart in wants(host).get("charts", ()) if failures else ():
         if failure := failures.get(chart["url"]):
-            # Block only for a chart that Helm installs. The other client is the Cilium CLI, which may have the chart in
-            # its cache.
             helm = chart["client"] == "helm"
             own = "set" if helm else "add --repository URL or --chart-directory PATH to"
-            yield (block if helm and failure["status"] != RATE_LIMITED else warn)(
+            # Only root can see the Cilium CLI's cache, and most changes of a deployed cluster do not run the CLI.
+            is_needed = helm or (
+                not chart.get("built_in")
+                and found.get("root")
+                and refusals.runs(found.get("kubeadm"), host)
+            )
+            yield (block if is_needed and failure["status"] != RATE_LIMITED else warn)(
                 "download_unreachable",
                 f"The Helm chart of {chart['what']} cannot be downloaded from {chart['url']}: {_why(failure)}.",
                 causes.fix(failure)

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible.module_utils.basic import _PY_MIN
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     DIAGNOSE,
     block,
@@ -63,7 +64,8 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             ],
         )
     elif python and version(python) < version(MODULE_PYTHON):
-        yield warn(
+        # The failure is certain only below the minimum of the running ansible-core, which is 3.7 for 2.17.
+        yield (report if version(python) < _PY_MIN else warn)(
             _ID,
             f"python3-apt runs on Python {python}, but Ansible's apt module requires {MODULE_PYTHON}, whatever "
             "ansible_python_interpreter is.",

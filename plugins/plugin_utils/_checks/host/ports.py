@@ -18,6 +18,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     Fix,
     block,
     on_host,
+    warn,
 )
 
 from ..._text.outside import address, word
@@ -82,7 +83,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
                     f"Port {taken['port']} is in use, and {_API_ADDRESS} depends on facts.",
                 )
             yield from _beside_api_server(taken, found.get("kubeadm"), host)
-        yield from _occupied(conflicts, wanted, found["root"])
+        yield from _occupied(conflicts, wanted, found["root"], found.get("kubeadm") or {})
 
 
 def _bind_addresses(taken: Mapping[str, Any], host: Host) -> list[str]:
@@ -131,6 +132,7 @@ def _occupied(
     entries: Sequence[Mapping[str, Any]],
     wanted: Mapping[tuple[str, int], Mapping[str, Any]],
     root: bool,
+    kubeadm: Mapping[str, Any],
 ) -> Iterator[Finding]:
     own, unseen, others = [], [], {}
     for taken in entries:
@@ -140,11 +142,14 @@ def _occupied(
         where = f"{taken['port']}/{taken['protocol']}"
         if taken["process"] is None and not root:
             unseen.append(where)
-        elif taken["process"] in _names(port):
+        elif taken.get("own") and taken["process"] in _names(port):
             own.append(f"{taken['process']} ({where})")
-        # A UDP socket without a process is a kernel tunnel endpoint of the running cluster.
+        # A UDP socket without a process is a tunnel endpoint in the kernel. On a node, it is the network plugin's.
         elif taken["process"] is None and taken["protocol"] == "udp":
-            own.append(f"the kernel ({where})")
+            if kubeadm.get("ran") or kubeadm.get("joined"):
+                own.append(f"the kernel ({where})")
+            else:
+                others[None, where] = _tunnel(where, port)
         else:
             # Report a process that listens on both IPv4 and IPv6 only once.
             others[taken["pid"], where] = _taken(taken, port)
@@ -161,6 +166,22 @@ def _occupied(
         yield Skipped(
             "port_taken", f"The existing cluster on this host uses these ports: {_listed(own)}."
         )
+
+
+def _tunnel(where: str, port: Mapping[str, Any]) -> Finding:
+    # Only a warning: VXLAN devices can share a port, and a network plugin reuses the device of an earlier cluster.
+    return warn(
+        "port_taken",
+        f"A tunnel interface uses port {where}, although this host is not a node yet. The port is needed for "
+        f"{' and '.join(port['why'])}.",
+        "If the interface is left from an earlier cluster, delete it. Otherwise move it to another port.",
+        [
+            on_host(
+                "ip -d link show type vxlan; ip -d link show type wireguard",
+                purpose="To list the interfaces",
+            )
+        ],
+    )
 
 
 def _names(port: Mapping[str, Any]) -> list[str]:

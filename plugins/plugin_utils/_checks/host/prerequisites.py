@@ -294,6 +294,12 @@ KINDS = {
         "Set {variable}: ntpsec.",
         "warn",
     ),
+    "resolved_list": _Kind(
+        _SYSTEM,
+        lambda value, facts: not value.startswith("[") and facts.get("resolved"),
+        "This host runs systemd-resolved, and Kubespray fails to configure it, because {variable} is not a list.",
+        "Set {variable}: [{value}].",
+    ),
     "not_flatcar": _Kind(
         _SYSTEM,
         lambda _value, facts: facts.get("system", "os", "id") == "flatcar",

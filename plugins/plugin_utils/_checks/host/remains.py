@@ -196,11 +196,23 @@ def _kubernetes(found: Mapping[str, Any], host: Host, others: bool) -> Iterator[
             "another cluster, or it was renamed in the inventory.",
             f"Give the host its old name in the inventory, or first remove the node {word(found['node_name'])}.",
         )
+    elif foreign := _foreign(active, found):
+        yield warn(
+            "remains_of_cluster",
+            f"This host runs {' and '.join(foreign)}, which Kubespray did not install, and has {', '.join(paths)}.",
+            "If that installation is no longer needed, stop it. Otherwise use another host.",
+            [on_host(["systemctl", "disable", "--now", *foreign])],
+        )
     else:
         yield Skipped(
             "remains_of_cluster",
             f"A cluster deployed by Kubespray is already running on this host ({', '.join(active)}).",
         )
+
+
+def _foreign(active: Sequence[str], found: Mapping[str, Any]) -> list[str]:
+    """Return the running units, unless there is proof that Kubespray has installed this host."""
+    return [] if found.get("own") or set(found["paths"]).intersection(_OF_KUBESPRAY) else [*active]
 
 
 def _is_kubernetes(paths: Sequence[str]) -> bool:

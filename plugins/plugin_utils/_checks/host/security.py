@@ -69,7 +69,11 @@ def _enforcing(family: list[str], settings: Mapping[str, Any]) -> Iterator[Findi
                 "selinux_enforcing",
                 "SELinux is enforcing, and the value of preinstall_selinux_state is unknown.",
             )
-        elif wanted == "enforcing" and settings.get("container_manager") == "containerd":
+        elif (
+            wanted == "enforcing"
+            and settings.get("container_manager") == "containerd"
+            and not settings.get("containerd_selinux")
+        ):
             yield warn(
                 "selinux_enforcing",
                 "SELinux is enforcing and preinstall_selinux_state does not change that, but containerd does not "

@@ -12,6 +12,7 @@ They follow Kubespray's docs/operations/ha-mode.md and docs/ingress/kube-vip.md.
 
 from __future__ import annotations
 
+from ..._kubespray.settings.addons import cilium_value
 from .model import Rule, Variables
 
 _ADDRESS, _NAME = "loadbalancer_apiserver.address", "apiserver_loadbalancer_domain_name"
@@ -107,7 +108,7 @@ RULES = (
     Rule(
         lambda v: (
             (
-                (v.uses("cilium") and not v["cilium_extra_values.k8sServiceHost"])
+                (v.uses("cilium") and not cilium_value(v.values, "k8sServiceHost"))
                 or (v.uses("calico") and v.on("calico_bpf_enabled"))
             )
             and not v["loadbalancer_apiserver"]

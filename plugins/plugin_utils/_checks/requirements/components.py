@@ -11,9 +11,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from typing import Any
 
 from ..._kubespray.settings.prerequisites import address_range, metallb_ranges
-from .model import Rule, Variables
+from ..._kubespray.settings.rendered import KUBELET, LATER
+from .model import Rule, UnresolvedError, Variables
 
 _SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 
@@ -27,12 +29,26 @@ def _needs(switch: str, name: str, severity: str = "block") -> Rule:
     )
 
 
+def _kubelet(v: Variables, key: str, variable: str) -> Any:
+    """Return a field of the kubelet's configuration, or None if neither `variable` nor the extra arguments set it.
+
+    The template decides which of the two wins.
+    """
+    if v[variable] is None and v[f"kubelet_config_extra_args.{key}"] is None:
+        return None
+    if (value := v.document(KUBELET).get(key)) == LATER:
+        raise UnresolvedError(variable)
+    return value
+
+
 def _reserved(scope: str) -> Rule:
     return Rule(
         lambda v: (
-            f"{scope}-reserved" in v.text("kubelet_enforce_node_allocatable")
-            and not v.on(f"{scope}_reserved")
-            and not v[f"kubelet_config_extra_args.{scope}ReservedCgroup"]
+            # The first condition avoids rendering the template for most clusters.
+            f"{scope}-reserved"
+            in f"{v['kubelet_enforce_node_allocatable']} {v['kubelet_config_extra_args']}"
+            and f"{scope}-reserved" in (v.document(KUBELET).get("enforceNodeAllocatable") or ())
+            and not v.document(KUBELET).get(f"{scope}ReservedCgroup")
         ),
         f"kubelet_enforce_node_allocatable contains {scope}-reserved, but no cgroup is configured for it, so the "
         "kubelet does not start.",
@@ -47,8 +63,30 @@ def _seconds(text: str) -> float:
     )
 
 
-def _percent(v: Variables, name: str, default: int) -> int:
-    return int(v.text(name)) if v.text(name).isdecimal() else default
+def _gc_threshold(v: Variables, level: str, default: int) -> int:
+    key, variable = f"imageGC{level.title()}ThresholdPercent", f"kubelet_image_gc_{level}_threshold"
+    percent = str(_kubelet(v, key, variable))
+    return int(percent) if percent.isdecimal() else default
+
+
+def _anonymous(v: Variables) -> set[bool | None]:
+    """Return the settings for anonymous authentication that the API server gets. There may be two, or none."""
+    # Kubespray documents this value as the way to omit the flag.
+    is_omitted = "undef(" in str(v.values.raw("kube_api_anonymous_auth"))
+    given = [v["kube_kubeadm_apiserver_extra_args.anonymous-auth"]]
+    if v.on("kube_apiserver_use_authentication_config_file"):
+        given.append(v["kube_apiserver_authentication_config_anonymous.enabled"])
+    elif not is_omitted:
+        given.append(v["kube_api_anonymous_auth"])
+    return {v.values.truth(each) for each in given if each is not None}
+
+
+def _fails_probes(v: Variables) -> bool:
+    """Return whether the API server certainly rejects the probes that kubeadm gives it."""
+    return _anonymous(v) == {False} and not any(
+        "kube-apiserver" in str(each) and "Probe" in str(each)
+        for each in v.items("kubeadm_patches")
+    )
 
 
 def _unknown_runtime(v: Variables) -> bool:
@@ -138,13 +176,16 @@ RULES = (
         "Replace it with PodSecurity in kube_apiserver_enable_admission_plugins.",
     ),
     Rule(
-        lambda v: (
-            v["kube_api_anonymous_auth"] is False
-            and not v.on("kube_apiserver_use_authentication_config_file")
-        ),
-        "Anonymous authentication is off, so the API server rejects its own health probes and discovery requests "
-        "from kubeadm join.",
-        "Set kube_api_anonymous_auth: true. To restrict anonymous users, use remove_anonymous_access.",
+        _fails_probes,
+        "Anonymous authentication is off, so the API server rejects its own health probes and never becomes ready.",
+        "Set kube_api_anonymous_auth: true. Remove any other setting that turns it off. To restrict anonymous users, "
+        "use remove_anonymous_access.",
+    ),
+    Rule(
+        lambda v: False in _anonymous(v) and not _fails_probes(v),
+        "If anonymous authentication is off, the API server rejects Kubespray's requests to /healthz and discovery "
+        "requests from kubeadm join.",
+        "Keep it on. To restrict anonymous users, use remove_anonymous_access.",
         "warn",
     ),
     _reserved("kube"),
@@ -159,10 +200,7 @@ RULES = (
         "Set kubelet_shutdown_grace_period_critical_pods: <kubelet_shutdown_grace_period>.",
     ),
     Rule(
-        lambda v: (
-            _percent(v, "kubelet_image_gc_low_threshold", 80)
-            >= _percent(v, "kubelet_image_gc_high_threshold", 85)
-        ),
+        lambda v: _gc_threshold(v, "low", 80) >= _gc_threshold(v, "high", 85),
         "kubelet_image_gc_low_threshold (default 80) is not below kubelet_image_gc_high_threshold (default 85), so the "
         "kubelet does not start.",
         "Lower kubelet_image_gc_low_threshold.",

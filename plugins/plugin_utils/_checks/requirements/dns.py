@@ -23,6 +23,15 @@ def _looping(v: Variables) -> str:
     )
 
 
+def _too_many_for_docker(v: Variables) -> bool:
+    return (
+        v.text("container_manager") == "docker"
+        and v.text("resolvconf_mode") == "docker_dns"
+        and v.text("dns_mode") != "none"
+        and len({*map(str, v.items("docker_dns_search_domains") + v.items("searchdomains"))}) > 6
+    )
+
+
 def _service_address(name: str, *modes: str) -> Rule:
     return Rule(
         lambda v: (
@@ -86,12 +95,21 @@ RULES = (
         "warn",
     ),
     Rule(
+        _too_many_for_docker,
+        "With the cluster's own domains, searchdomains exceeds 6 names, so Kubespray fails with resolvconf_mode: "
+        "docker_dns.",
+        "Shorten searchdomains, or use resolvconf_mode: host_resolvconf.",
+    ),
+    Rule(
         lambda v: (
-            len(v.items("searchdomains")) > (6 if v.on("remove_default_searchdomains") else 4)
-            or len(" ".join(map(str, v.items("searchdomains")))) > 239
+            not _too_many_for_docker(v)
+            and (
+                len(v.items("searchdomains")) > (6 if v.on("remove_default_searchdomains") else 4)
+                or len(" ".join(map(str, v.items("searchdomains")))) > 239
+            )
         ),
         "With the cluster's own domains, searchdomains exceeds 6 names or 256 characters. Older resolvers ignore the "
-        "rest, and Kubespray fails with resolvconf_mode: docker_dns.",
+        "rest.",
         "Shorten searchdomains.",
         "warn",
     ),

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from pathlib import Path
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import problem_of
 
@@ -33,12 +34,13 @@ _PLACEHOLDER = re.compile(r"<([\w.]+)>")
 _MAX_SHOWN = 120
 
 
-def judge(values: Values, misshapen: Iterable[Finding] = ()) -> Judged:
+def judge(values: Values, misshapen: Iterable[Finding] = (), root: Path | None = None) -> Judged:
     """Apply all rules to `values`, the variables of the first control plane host.
 
-    `misshapen` holds findings about variables of the wrong type, which are merged into the result.
+    `misshapen` holds findings about variables of the wrong type, which are merged into the result. `root` is
+    Kubespray's directory.
     """
-    variables = Variables(values)
+    variables = Variables(values, root)
     findings: list[Finding] = []
     for check, rules in TABLES.items():
         for rule in rules:
@@ -64,8 +66,6 @@ def _apply(check: str, rule: Rule, variables: Variables) -> Iterator[Finding]:
             message, fix = (_PLACEHOLDER.sub(shown, text) for text in (rule.message, rule.fix))
             yield problem_of(check, rule.severity, message, fix)
     except UnresolvedError as exc:
-        yield Unknown(
-            check, f"{exc} cannot be evaluated because it uses host facts or an undefined variable."
-        )
+        yield Unknown(check, str(exc))
     except OutsideError as exc:
         yield Unknown(check, f"A variable has {exc}.")

@@ -10,9 +10,13 @@
 from __future__ import annotations
 
 import ipaddress
+import re
 from collections.abc import Callable, Mapping
+from functools import cached_property
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ..._kubespray.settings import rendered
 from ..._text.outside import bounded
 from ..model import INVENTORY, Check, Stage
 
@@ -35,6 +39,9 @@ Network = ipaddress.IPv4Network | ipaddress.IPv6Network
 class UnresolvedError(Exception):
     """The named variable is set, but cannot be evaluated before the run."""
 
+    def __init__(self, name: str, why: str = "it uses host facts or an undefined variable") -> None:
+        super().__init__(f"{name} cannot be evaluated because {why}.")
+
 
 class Variables:
     """Read access to Kubespray's variables for the rules. Each variable is evaluated only once.
@@ -42,8 +49,10 @@ class Variables:
     A dotted name selects a key of a mapping, as in v["loadbalancer_apiserver.port"]. An unset variable is None.
     """
 
-    def __init__(self, values: Values) -> None:
-        self.values = values
+    def __init__(self, values: Values, root: Path | None = None) -> None:
+        """`root` is the directory of the Kubespray whose templates the rules evaluate."""
+        self.values, self._root = values, root
+        self._documents: dict[str, dict[str, Any] | None] = {}
         self._known: dict[str, Any] = {}
 
     def __getitem__(self, name: str) -> Any:
@@ -61,6 +70,27 @@ class Variables:
         for key in keys:
             value = value.get(key) if isinstance(value, Mapping) else None
         return value
+
+    def document(self, template: str) -> dict[str, Any]:
+        """Return what one of Kubespray's templates renders to. Raises UnresolvedError."""
+        if template not in self._documents:
+            self._documents[template] = (
+                rendered.document(self._root / template, self.values) if self._root else None
+            )
+        if (found := self._documents[template]) is None:
+            raise UnresolvedError(f"Kubespray's template {template}")
+        return found
+
+    @cached_property
+    def cilium(self) -> rendered.Cilium:
+        """Cilium's effective settings. Raises UnresolvedError."""
+        if re.search(r"(?:^|\s)(?:-f|--values)", self.text("cilium_install_extra_flags")):
+            raise UnresolvedError(
+                "cilium_install_extra_flags", "it names a values file on the host"
+            )
+        if self["cilium_extra_values"] and not isinstance(self["cilium_extra_values"], Mapping):
+            raise UnresolvedError("cilium_extra_values", "it is not a mapping")
+        return rendered.Cilium(self.values, self.document(rendered.CILIUM))
 
     def on(self, *names: str) -> bool:
         """Return whether all the named variables are true."""

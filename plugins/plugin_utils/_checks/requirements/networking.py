@@ -12,22 +12,57 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
+from ..._kubespray.settings.addons import cilium_value
 from ..._kubespray.settings.prerequisites import version
-from .model import Rule, Variables
+from ..._kubespray.settings.rendered import LATER
+from .model import Rule, UnresolvedError, Variables
 
 
 def _cilium_cannot_write(v: Variables) -> bool:
     return (
         v.uses("cilium")
         and (v.text("cni_bin_owner") or v.text("kube_owner")) not in ("", "root", "0")
-        and not v.on("cilium_extra_values.securityContext.privileged")
-        and "securityContext.privileged=true" not in v.text("cilium_install_extra_flags")
+        and not v.values.truth(cilium_value(v.values, "securityContext.privileged"))
     )
 
 
+def _cilium_on(v: Variables, option: str, key: str) -> bool:
+    value = v.cilium.option(option, key)
+    if value == LATER:
+        raise UnresolvedError(f"Cilium's value {key}")
+    return value in ("true", "strict")
+
+
 def _cilium_replaces_proxy(v: Variables) -> bool:
-    names = ("cilium_kube_proxy_replacement", "cilium_extra_values.kubeProxyReplacement")
-    return any(v.on(name) or v.text(name) == "strict" for name in names)
+    return _cilium_on(v, "kube-proxy-replacement", "kubeProxyReplacement")
+
+
+def _cilium_invalid_protocol(v: Variables) -> str:
+    """Return the tunnel protocol if the agent rejects it, as it does even with native routing."""
+    protocol = v.cilium.protocol if v.uses("cilium") else ""
+    if protocol == LATER:
+        raise UnresolvedError("cilium_tunnel_mode")
+    return "" if protocol in ("vxlan", "geneve") else protocol
+
+
+def _cilium_native_cidr(family: int, suffix: str) -> Rule:
+    ip = f"ipv{family}"
+    return Rule(
+        lambda v: (
+            v.uses("cilium")
+            and v.cilium.routing == "native"
+            and _cilium_on(v, f"enable-{ip}", f"{ip}.enabled")
+            and _cilium_on(v, f"enable-{ip}-masquerade", f"enableIPv{family}Masquerade")
+            and not _cilium_on(v, "enable-ip-masq-agent", "ipMasqAgent.enabled")
+            and not v.cilium.option(f"{ip}-native-routing-cidr", f"{ip}NativeRoutingCIDR")
+            # With a cloud's IPAM, the agent can derive the network.
+            and v.cilium.option("ipam", "ipam.mode") in ("cluster-pool", "kubernetes")
+            and not any(v.cilium.value(f"{cloud}.enabled") for cloud in ("eni", "alibabacloud"))
+        ),
+        f"Cilium uses masquerading with native routing, but cilium_native_routing_cidr{suffix} does not specify the "
+        "network to exclude from masquerading, so its agents exit.",
+        f"Set cilium_native_routing_cidr{suffix}: <kube_pods_subnet{suffix}>.",
+    )
 
 
 def _missing_manifests(v: Variables) -> str:
@@ -110,8 +145,8 @@ RULES = (
     Rule(
         lambda v: (
             v.uses("cilium")
-            and v.on("kube_network_plugin_multus", "cilium_cni_exclusive")
-            and v["cilium_extra_values.cni.exclusive"] is not False
+            and v.on("kube_network_plugin_multus")
+            and _cilium_on(v, "cni-exclusive", "cni.exclusive")
         ),
         "Multus is enabled, but Cilium disables all other CNI configurations.",
         "Set cilium_cni_exclusive: false.",
@@ -119,7 +154,8 @@ RULES = (
     Rule(
         lambda v: (
             v.uses("cilium")
-            and v.on("cilium_gateway_api_enabled", "gateway_api_enabled")
+            and v.on("gateway_api_enabled")
+            and _cilium_on(v, "enable-gateway-api", "gatewayAPI.enabled")
             and v.text("gateway_api_channel") == "standard"
             and version(v["cilium_version"]) < (1, 20)
             and version(v["gateway_api_version"]) >= (1, 5)
@@ -129,44 +165,40 @@ RULES = (
     ),
     Rule(
         lambda v: (
-            v.uses("cilium") and v.on("cilium_l2announcements") and not _cilium_replaces_proxy(v)
+            v.uses("cilium")
+            and _cilium_on(v, "enable-l2-announcements", "l2announcements.enabled")
+            and not _cilium_replaces_proxy(v)
         ),
         "cilium_l2announcements requires Cilium's kube-proxy replacement.",
         "Set cilium_kube_proxy_replacement: true.",
         "warn",
     ),
+    _cilium_native_cidr(4, ""),
+    _cilium_native_cidr(6, "_ipv6"),
     Rule(
-        lambda v: (
-            v.uses("cilium")
-            and (
-                v.text("cilium_tunnel_mode") == "disabled"
-                or v.text("cilium_extra_values.routingMode") == "native"
-            )
-            and v.on("cilium_enable_ipv4", "cilium_enable_ipv4_masquerade")
-            and not (
-                v["cilium_native_routing_cidr"]
-                or v["cilium_extra_values.ipv4NativeRoutingCIDR"]
-                or v.on("cilium_ip_masq_agent_enable")
-            )
-        ),
-        "Cilium uses masquerading with native routing, but cilium_native_routing_cidr does not specify the network "
-        "to exclude from masquerading.",
-        "Set cilium_native_routing_cidr: <kube_pods_subnet>.",
-        "warn",
+        _cilium_invalid_protocol,
+        "Cilium gets the tunnel protocol <found>, but its agents exit unless that is vxlan or geneve.",
+        "Set cilium_tunnel_mode: vxlan. For native routing, also add routingMode: native to cilium_extra_values.",
     ),
     Rule(
         lambda v: (
             v.uses("cilium")
-            and v.on("cilium_auto_direct_node_routes")
-            and v.text("cilium_tunnel_mode") in ("vxlan", "geneve")
-            and not v["cilium_extra_values.routingMode"]
+            and _cilium_on(v, "auto-direct-node-routes", "autoDirectNodeRoutes")
+            and v.cilium.routing == "tunnel"
+            and not _cilium_invalid_protocol(v)
         ),
-        "cilium_auto_direct_node_routes requires native routing, but cilium_tunnel_mode is <cilium_tunnel_mode>.",
-        "Set cilium_auto_direct_node_routes: false.",
-        "warn",
+        "cilium_auto_direct_node_routes requires native routing, but Cilium is in tunnel mode, so its agents exit.",
+        "Set cilium_auto_direct_node_routes: false. For native routing, add routingMode: native to "
+        "cilium_extra_values instead.",
     ),
     Rule(
-        lambda v: v.uses("cilium") and v.overlaps("cilium_pool_cidr", "kube_service_subnets"),
+        lambda v: (
+            v.uses("cilium")
+            and v.overlaps("cilium_pool_cidr", "kube_service_subnets")
+            and v.cilium.option("ipam", "ipam.mode") == "cluster-pool"
+            and v.text("cilium_pool_cidr")
+            in str(v.cilium.value("ipam.operator.clusterPoolIPv4PodCIDRList"))
+        ),
         "cilium_pool_cidr (<cilium_pool_cidr>) overlaps the Service subnet <kube_service_subnets>.",
         "Set cilium_pool_cidr: <kube_pods_subnet>.",
     ),

@@ -9,12 +9,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Problem,
+    block,
+    on_control_node,
+    warn,
+)
 
 from ..._kubespray import versions
-from ..._kubespray.settings import booleans, images, unread
+from ..._kubespray.settings import booleans, images, unloaded, unread
+from ..._text.outside import printable
+from ..._text.words import some
 from ..isolation import isolated
 from ..model import INVENTORY, Check, Finding, Judged, Stage, Unknown
 from ..reasons import NO_SETTINGS
@@ -56,9 +63,11 @@ CHECKS: tuple[Check, ...] = (
         "warn",
         Stage.INVENTORY,
         INVENTORY,
+        escalates=True,
     ),
 )
 _MOST = 5
+_LONGEST = 2000
 
 
 def judge(
@@ -68,12 +77,14 @@ def judge(
     mirrors: str = "",
     nobody_reads: Sequence[unread.Unread] | Unknown = (),
     as_text: Sequence[booleans.AsText] | Unknown = (),
+    not_loaded: Callable[[], Sequence[unloaded.Unloaded]] = tuple,
 ) -> Judged:
     """Evaluate the checks of this module.
 
     `wrong_urls` maps each download variable with an invalid URL to its value. `mirrors` describes a structural error in
     containerd_registries_mirrors. `nobody_reads` lists variables that have no effect, and `as_text` lists booleans
-    written as strings; either is an Unknown if it could not be determined.
+    written as strings; either is an Unknown if it could not be determined. `not_loaded` returns the variable files
+    that Ansible ignores.
     """
     return Judged().add(
         CHECKS,
@@ -87,6 +98,7 @@ def judge(
                 if isinstance(nobody_reads, Unknown)
                 else isolated("variable_unread", _unread, nobody_reads)
             ),
+            *isolated("variable_unread", lambda: _files(not_loaded())),
             *(
                 [as_text]
                 if isinstance(as_text, Unknown)
@@ -156,13 +168,55 @@ def _unread(variables: Sequence[unread.Unread]) -> Iterator[Problem]:
         )
 
 
+def _files(files: Sequence[unloaded.Unloaded]) -> Iterator[Problem]:
+    own = (
+        "If only your own plays use these variables, add their names to the list k8n_own_variables."
+    )
+    for each in files[:_MOST]:
+        fix, commands = "Rename the file after a host of the inventory, or delete it.", []
+        if each.target and each.can_move:
+            fix = "Move the file to where Ansible loads it. That changes the cluster's settings."
+            commands = [
+                on_control_node(["mkdir", "-p", str(each.target.parent)]),
+                on_control_node(["mv", "-n", str(each.path), str(each.target)]),
+            ]
+        elif each.target:
+            fix = f"Move the variables to {each.target}."
+        yield warn(
+            "variable_unread",
+            printable(
+                f"{each.path} sets {some(each.names, _MOST)} without effect: {each.reason}.",
+                _LONGEST,
+            ),
+            printable(f"{fix} {own}", _LONGEST),
+            commands,
+        )
+    if more := files[_MOST:]:
+        yield warn(
+            "variable_unread",
+            printable(
+                f"Ansible also does not load {some((str(each.path) for each in more), _MOST)}.",
+                _LONGEST,
+            ),
+            "Fix the other files first, and run this check again.",
+        )
+
+
 def _boolean(each: booleans.AsText) -> Problem:
     meant = str(each.meant).lower()
+    found = f"{each.name}{_where(each.places)} is the string {each.text!r}"
+    fix = f"Use a boolean: {each.name}: {meant} in group_vars, without quotes, or -e '{{\"{each.name}\": {meant}}}'."
+    if each.fails:
+        return block(
+            "boolean_as_text",
+            f"{found}, so Kubespray fails at {each.fails}: this ansible-core requires boolean conditions.",
+            fix,
+        )
     return warn(
         "boolean_as_text",
-        f"{each.name}{_where(each.places)} is the string {each.text!r}, and Kubespray uses it as a condition: any "
-        "non-empty string counts as true, or fails the task on ansible-core 2.19 and later.",
-        f"Use a boolean: {each.name}: {meant} in group_vars, without quotes, or -e '{{\"{each.name}\": {meant}}}'.",
+        f"{found}, and Kubespray uses it as a condition: any non-empty string counts as true, or fails the task on "
+        "ansible-core 2.19 and later.",
+        fix,
     )
 
 

@@ -10,7 +10,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from functools import lru_cache
 from typing import Any
@@ -128,6 +128,27 @@ class Conditions:
                 return False
             result = result and self._decided[key]
         return result
+
+    def failing(self, task: Task, host: str, of_role: Iterable[str]) -> Any:
+        """Return the condition of the task that `host` certainly reaches and Ansible cannot evaluate, or None.
+
+        `of_role` names the variables of the task's role, which these values lack.
+        """
+        values, local = self._values.beside({"inventory_hostname": host}), {"item", *of_role}
+        for scope in task.scopes:
+            local.update(_variables(scope.entry))
+            is_tolerated = scope.entry.keys() & {"ignore_errors", "rescue"}
+            if is_tolerated or (is_loop(scope.entry) and not loop_items(scope.entry, values)):
+                return None
+            for condition in conditions(scope.entry):
+                template = re.sub(r"\binventory_hostname\b", "''", as_template(condition))
+                if not self.is_known(template) or values.read_by([template]) & local:
+                    return None
+                if not (holds := values.holds(condition)):
+                    return condition if holds is None else None
+            if scope.template and not self._is_chosen(scope):
+                return None
+        return None
 
     def is_known(self, template: str, values: Values | None = None) -> bool:
         """Return whether the template's value depends only on the inventory."""

@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 from ..._ansible.templates import trusted
 from ..collection import unreadable
 from . import files
+from .prerequisites import version
 from .values import Values
 
 # Maps the variable that enables an add-on to its role, for add-ons whose manifests use images that are not in
@@ -33,6 +34,7 @@ ROLES = {
     "vsphere_csi_enabled": "kubernetes-apps/csi_driver/vsphere",
 }
 IMAGE_LINE = re.compile(r"^[ -]*image: *(\S.*?) *$", re.MULTILINE)
+_CILIUM_CHARTS = "https://helm.cilium.io"
 _BY_TAG = {"image": {"useDigest": False}}
 # Helm values that make Cilium pull its images by tag. The chart's default digests do not fit: they refer to
 # multi-architecture indexes, and to the chart's image versions instead of Kubespray's.
@@ -52,12 +54,17 @@ class Image(NamedTuple):
 
 
 class Chart(NamedTuple):
-    """A Helm chart. `variable` is the setting for its repository URL, and `client` is "helm" or "cilium"."""
+    """A Helm chart. `variable` is the setting for its repository URL, and `client` is "helm" or "cilium".
+
+    `cached` is the file in which the client keeps the chart. `built_in` is true if the client's binary may include it.
+    """
 
     what: str
     url: str
     variable: str
     client: str
+    cached: str = ""
+    built_in: bool = False
 
 
 def has_cilium(values: Values) -> bool:
@@ -103,7 +110,16 @@ def charts(values: Values, root: Path) -> Iterator[Chart]:
         flags = values.text(variable) or ""
         if "--chart-directory" not in flags:
             own = re.search(r"""--repository[= ]+["']?([^\s"']+)""", flags)
-            yield Chart("Cilium", own[1] if own else "https://helm.cilium.io", variable, "cilium")
+            url, wanted = own[1] if own else _CILIUM_CHARTS, values.text("cilium_version")
+            # For its default repository, the CLI includes the charts that existed at its release. The last 0.18 release
+            # predates Cilium 1.19.
+            is_newer = version(wanted) >= (1, 19) and () < version(
+                values.text("cilium_cli_version")
+            ) < (0, 19)
+            cached = f"~root/.cache/cilium-cli/cilium-{wanted}.tgz"
+            yield Chart(
+                "Cilium", url, variable, "cilium", cached, url == _CILIUM_CHARTS and not is_newer
+            )
     if _has_approver(values):
         variable = "kubelet_csr_approver_repository_url"
         url = _in_role(values, root / "roles/kubernetes-apps/kubelet-csr-approver").text(variable)

@@ -27,12 +27,16 @@ _CONDITION = (
 
 
 class AsText(NamedTuple):
-    """A boolean given as a string: the variable, the string, the intended value, and the lines that set it."""
+    """A boolean given as a string: the variable, the string, the intended value, and the lines that set it.
+
+    `fails` is the FILE:LINE of a Kubespray task that certainly fails because of it, or "".
+    """
 
     name: str
     text: str
     meant: bool
     places: tuple[str, ...]
+    fails: str = ""
 
 
 def find(

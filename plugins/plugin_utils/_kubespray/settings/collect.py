@@ -31,7 +31,7 @@ from .values import Values
 KEYS = (
     "kubespray", "kube_version", "cluster_name", "os", "architectures", "network", "kernel", "cgroup", "kubeadm", "ntp",
     "swap", "memory", "selinux_state", "directories", "container_manager", "etcd", "ports", "downloads", "no_proxy",
-    "api_endpoint", "dns", "prerequisites",
+    "api_endpoint", "dns", "prerequisites", "containerd_selinux",
 )  # fmt: skip
 # The result of kubespray_settings if Kubespray is missing or unreadable: every key is None.
 NOTHING: dict[str, Any] = dict.fromkeys(KEYS)
@@ -103,6 +103,7 @@ def settings(kubespray: Kubespray, cluster: Cluster) -> dict[str, Any]:
         "api_endpoint": api_endpoint.read(kubespray.path, values),
         "dns": dns.read(kubespray.path, values, cluster.extra_vars),
         "prerequisites": prerequisites.read(values),
+        "containerd_selinux": values.flag("containerd_enable_selinux"),
     }
 
 

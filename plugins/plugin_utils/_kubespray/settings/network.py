@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from .rendered import cilium_tunnel
 from .values import Values
 
 # The MTU variables of each network plugin. 0 or unset means that the plugin detects the MTU.
@@ -75,7 +76,8 @@ def encapsulation(values: Values, plugin: str | None) -> str | None:
     if plugin == "cilium":
         if wireguard_of_cilium(values):
             return "wireguard"
-        return _named(values.text("cilium_tunnel_mode"))
+        cilium = cilium_tunnel(values)
+        return None if cilium.routing == "native" else _named(cilium.protocol)
     if plugin == "flannel":
         return _named(values.text("flannel_backend_type"))
     if plugin == "kube-ovn":

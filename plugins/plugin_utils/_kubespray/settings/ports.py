@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from . import files, network
+from .rendered import cilium_tunnel
 from .values import Values
 
 CONTROL_PLANE, CLUSTER, NODES, ETCD = "kube_control_plane", "k8s_cluster", "kube_node", "etcd"
@@ -246,7 +247,7 @@ def _calico(values: Values) -> Iterator[dict[str, Any]]:
 
 
 def _cilium(values: Values) -> Iterator[dict[str, Any]]:
-    mode = values.text("cilium_tunnel_mode")
+    mode = cilium_tunnel(values).protocol
     if mode in ("vxlan", "geneve"):
         port = UPSTREAM[f"cilium-{mode}"]
         yield _port(port, CLUSTER, CLUSTER, f"{mode} for cilium", protocol="udp")

@@ -38,6 +38,7 @@ PER_HOST = (
     "kube_apiserver_bind_address",
     "kube_resolv_conf",
     "containerd_static_binary",
+    "nameservers",
     "ntp_package",
     "sysctl_file_path",
     "sysctl_ignore_unknown_keys",
@@ -159,6 +160,11 @@ def _software(values: Values) -> Iterator[dict[str, Any]]:
         yield _entry("device", "kata_containers_enabled", "/dev/kvm", "kube_node")
     if values.flag("ntp_enabled"):
         yield _entry("ntp_package", "ntp_package", "ntp")
+    manages_dns = (
+        values.text("resolvconf_mode") == "host_resolvconf" and values.text("dns_mode") != "none"
+    )
+    if manages_dns and (server := values.text("nameservers")):
+        yield _entry("resolved_list", "nameservers", server)
     if values.text("resolvconf_mode") == "docker_dns":
         yield _entry("not_flatcar", "resolvconf_mode", "docker_dns")
     if values.flag("kubelet_systemd_hardening") and "kube_node_addresses" not in str(

@@ -7,8 +7,8 @@
 
 """Find the runtimes and packages that Kubespray's container-engine role would remove from a host.
 
-This follows the roles validate-container-engine and runc. The probe is a shell script, because the host may lack
-Python.
+This follows the roles validate-container-engine and runc; test_runtimes.py compares it with the installed Kubespray's
+conditions. The probe is a shell script, because the host may lack Python.
 """
 
 from __future__ import annotations
@@ -37,10 +37,16 @@ _REPLACED = ("runc", "containerd", "docker", "moby", "cri-o")
 _SCRIPT = """
 test -e "$only_if" || { echo inspected; exit; }
 test -e "$kubeconfig" && echo joined
-for unit in docker crio containerd; do
-  systemctl show -p SubState $unit.service | grep -q =running && echo "running $unit"
-done
-systemctl show -p LoadState docker.service | grep -q -e =loaded -e =masked && echo has-docker
+test -e "$root/etc/systemd/system/kubelet.service" && echo has-kubelet
+if ! test -e "$root/run/ostree-booted" && ! grep -qsx ID=flatcar "$root/etc/os-release"; then
+  for unit in docker crio containerd; do
+    systemctl show -p SubState $unit.service | grep -q =running && echo "running $unit"
+    for file in "$root"/lib/systemd/*/$unit.service "$root"/etc/systemd/*/$unit.service \\
+      "$root"/run/systemd/*/$unit.service; do
+      test -f "$file" && ! test -L "$file" && echo "has-$unit" && break
+    done
+  done
+fi
 systemctl show -p ActiveState docker.socket | grep -q =active && echo has-socket
 ask() { timeout 60 "$@" 2>/dev/null || echo failed; }
 if systemctl show -p SubState docker.service | grep -q =running; then
@@ -57,8 +63,15 @@ echo inspected
 """
 
 
-def script(manager: str, runc: str, kubeconfig: str, only_if: str) -> str:
-    given = {"manager": manager, "runc": runc, "kubeconfig": kubeconfig, "only_if": only_if}
+def script(manager: str, runc: str, kubeconfig: str, only_if: str, root: str = "") -> str:
+    """Return the probe. `root` is the file system root in which it looks for unit files."""
+    given = {
+        "manager": manager,
+        "runc": runc,
+        "kubeconfig": kubeconfig,
+        "only_if": only_if,
+        "root": root,
+    }
     return " ".join(f"{name}={shlex.quote(value)}" for name, value in given.items()) + _SCRIPT
 
 
@@ -76,9 +89,14 @@ class Runtimes(NamedTuple):
             name
             for name in _LOSES
             if name != self.manager
-            and f"running {name}" in self.lines
+            and {f"running {name}", f"has-{name}"} <= {*self.lines}
             and not (name == "containerd" and "has-docker" in self.lines)
         ]
+
+    @property
+    def drains(self) -> bool:
+        """Whether Kubespray would try to drain the host. It decides by the kubelet's unit file alone."""
+        return bool(self.others) and "has-kubelet" in self.lines
 
     def refusals(self, confirmed: Collection[str]) -> Iterator[Refusal]:
         def confirmation(name: str) -> str:

@@ -235,3 +235,22 @@ def test_enabled_cgroup_controllers_are_read_for_cgroup_v1_and_v2(tmp_path):
     assert kubeadm.collect({}, tmp_path)["controllers"] == [
         "cpu", "cpuset", "devices", "freezer", "io", "memory", "pids",
     ]  # fmt: skip
+
+
+@pytest.mark.parametrize(("user", "expected"), [(0, True), (1000, False)])
+def test_sysctl_that_root_cannot_open_for_writing_is_read_only(
+    tmp_path, monkeypatch, user, expected
+):
+    def denying(path, flags):
+        """A mock of a security module, such as AppArmor in an LXC container."""
+        if flags & os.O_WRONLY:
+            raise PermissionError
+        return real(path, flags)
+
+    make(tmp_path, "/proc/sys/net/ipv4/ip_forward", text="0\n")
+    real = os.open
+    with monkeypatch.context() as patch:
+        patch.setattr(os, "open", denying)
+        patch.setattr(os, "geteuid", lambda: user)
+        found = kubeadm.collect({}, tmp_path)
+    assert found["forwarding"]["ipv4"] == {"value": "0", "read_only": expected}

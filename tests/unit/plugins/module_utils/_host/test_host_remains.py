@@ -55,6 +55,7 @@ def test_kubernetes_files_and_systemd_units_of_a_running_node_are_reported(host)
         ],
         "units": ["containerd.service", "etcd.service", "kubelet.service"],
         "node_name": "n1",
+        "own": ["kubelet"],
     }
 
 

@@ -117,7 +117,7 @@ def serve():
 def check(tmp_path):
     """Return a function that checks one file or registry and returns the problems, one per line."""
 
-    def run(url=None, images=None, proxies=None, **variables):
+    def run(url=None, images=None, proxies=None, joined=False, **variables):
         entry = {"enabled": True, "file": bool(url), "url": url, "container": bool(images)}
         listed = {"app": {**entry, "repo": f"{images}/app", "tag": "1", "groups": ["kube_node"]}}
         values = host_values(
@@ -129,6 +129,7 @@ def check(tmp_path):
         }
         host = Host("node", frozenset({"kube_node"}), settings=settings)
         found = collector.collect({**evaluator.wants(host), "proxies": proxies})
+        found.update(root=True, kubeadm={"joined": joined})
         problems = [each for each in evaluator.judge(found, host) if isinstance(each, dict)]
         return "\n".join("{severity} {id}: {message} {fix}".format(**each) for each in problems)
 
@@ -313,6 +314,40 @@ def test_missing_chart_repository_blocks(check, serve):
     assert check(**given, custom_cni_chart_repository_url=f"http://{host}") == ""
     found = check(**given, custom_cni_chart_repository_url=f"http://{host}/other")
     assert found.startswith("block") and found.endswith("set custom_cni_chart_repository_url.")
+
+
+@pytest.mark.parametrize(
+    ("given", "severity"),
+    [
+        ({}, "block"),
+        ({"joined": True}, "warn"),
+        ({"cilium_version": "1.18.2"}, "warn"),
+        (
+            {
+                "cilium_version": "1.18.2",
+                "cilium_install_extra_flags": "--repository http://far.test",
+            },
+            "block",
+        ),
+        ({"cilium_version": "1.19.1"}, ""),
+        ({"cilium_install_extra_flags": "--chart-directory /opt/cilium"}, ""),
+    ],
+)
+def test_unreachable_cilium_chart_blocks_unless_the_cli_may_have_it(
+    check, tmp_path, monkeypatch, given, severity
+):
+    (tmp_path / ".cache/cilium-cli").mkdir(parents=True)
+    (tmp_path / ".cache/cilium-cli/cilium-1.19.1.tgz").touch()
+    monkeypatch.setattr(
+        os.path, "expanduser", lambda path: str(path).replace("~root", str(tmp_path))
+    )
+    cilium = {
+        "kube_network_plugin": "cilium",
+        "cilium_version": "1.19.3",
+        "cilium_cli_version": "0.18.9",
+    }
+    found = [line for line in check(**{**cilium, **given}).splitlines() if "Helm chart" in line]
+    assert [line.split()[0] for line in found] == severity.split()
 
 
 def test_download_run_once_limits_the_download_check_to_the_download_delegate_host(check):

@@ -37,9 +37,15 @@ def taken(number, process=None, pid=None, unit=None, protocol="tcp", address="0.
     }  # fmt: skip
 
 
-def judged(*entries, root=True, groups=CONTROL_PLANE):
+def own(*arguments, **options):
+    return {**taken(*arguments, **options), "own": True}
+
+
+def judged(*entries, root=True, groups=CONTROL_PLANE, joined=True):
     host = Host("n1", groups, settings=SETTINGS)
-    return list(ports.judge({"taken": list(entries), "root": root}, host))
+    return list(
+        ports.judge({"taken": list(entries), "root": root, "kubeadm": {"joined": joined}}, host)
+    )
 
 
 def test_free_ports_pass():
@@ -133,10 +139,10 @@ def test_process_listening_on_both_ipv4_and_ipv6_yields_one_finding():
 
 def test_ports_used_by_the_existing_cluster_are_not_a_problem():
     assert judged(
-        taken(6443, "kube-apiserver", 7),
-        taken(6443, "kube-apiserver", 7, address="::"),
+        own(6443, "kube-apiserver", 7),
+        own(6443, "kube-apiserver", 7, address="::"),
         # "kube-controller" is kube-controller-manager, whose process name the kernel truncates to 15 characters.
-        taken(10257, "kube-controller", 8),
+        own(10257, "kube-controller", 8),
         taken(4789, protocol="udp"),
     ) == [
         Skipped(
@@ -148,7 +154,7 @@ def test_ports_used_by_the_existing_cluster_are_not_a_problem():
 
 
 def test_unrelated_process_on_a_required_port_is_reported_even_if_kubernetes_already_runs():
-    (problem,) = judged(taken(6443, "kube-apiserver", 7), taken(10257, "haproxy", 8))
+    (problem,) = judged(own(6443, "kube-apiserver", 7), taken(10257, "haproxy", 8))
     assert problem["message"].startswith("Port 10257/tcp is in use")
 
 
@@ -166,3 +172,15 @@ def test_check_is_unknown_if_proc_net_is_unreadable():
     assert list(ports.judge({"taken": None, "root": True}, host)) == [
         Unknown("port_taken", "The host's /proc/net does not show which ports are in use.")
     ]
+
+
+def test_process_with_the_name_of_a_component_blocks_without_proof_that_it_is_one():
+    (problem,) = judged(taken(6443, "nginx", 7, "nginx.service"))
+    assert problem["severity"] == "block"
+    assert problem["fix"].endswith("systemctl disable --now nginx.service")
+
+
+def test_tunnel_on_a_host_that_is_not_a_node_is_a_warning():
+    (problem,) = judged(taken(4789, protocol="udp"), joined=False)
+    assert problem["severity"] == "warn"
+    assert problem["message"].startswith("A tunnel interface uses port 4789/udp")

@@ -91,3 +91,16 @@ def test_apparmor_without_its_parser_warns():
             "Install the distribution's package with apparmor_parser (apparmor or apparmor-parser).",
         )
     ]
+
+
+def test_enforcing_selinux_passes_once_containerd_labels_containers():
+    settings = {"selinux_state": "enforcing", "container_manager": "containerd"}
+    for enabled, expected in ((False, 1), (True, 0)):
+        found = judged(
+            {**settings, "containerd_selinux": enabled},
+            selinux="enforcing",
+            family=ALMA,
+            apparmor=True,
+            apparmor_parser=True,
+        )
+        assert len(found) == expected

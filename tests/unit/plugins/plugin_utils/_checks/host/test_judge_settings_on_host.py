@@ -398,3 +398,12 @@ def test_missing_ping_is_reported_if_kubespray_will_run_it(monkeypatch, wanted, 
     result = judged("prerequisites", host_with(f"ping_access_ip: {wanted}"), found)
     assert levels(result) == [(SYSTEM[0], "warn")] * warns
     assert all("iputils-ping" in each["fix"] for each in result.problems)
+
+
+def test_nameservers_as_a_string_blocks_only_with_systemd_resolved_and_the_fix_clears_it():
+    host = host_with("nameservers: 192.0.2.1")
+    assert judged("prerequisites", host, {"resolved": False}).problems == []
+    (problem,) = judged("prerequisites", host, {"resolved": True}).problems
+    assert problem["severity"] == "block"
+    fixed = host_with(problem["fix"].removeprefix("Set ").removesuffix("."))
+    assert judged("prerequisites", fixed, {"resolved": True}).problems == []

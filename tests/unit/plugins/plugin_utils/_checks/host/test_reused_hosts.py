@@ -166,7 +166,8 @@ def test_apt_signed_by_conflict_is_reported_without_the_repository_credentials(
     [
         ({}, []),
         ({"python": None}, []),
-        ({"python": "3.6"}, ["warn"]),
+        ({"python": "3.6"}, ["block"]),
+        ({"python": "3.6", "kubeadm": {"joined": True}}, ["warn"]),
         ({"python": ""}, ["block"]),
         ({"python": "", "kubeadm": {"joined": True}}, ["warn"]),
         ({"error": "Unmet dependencies. Try", "packages": {"users": [{"pid": 1}]}}, []),

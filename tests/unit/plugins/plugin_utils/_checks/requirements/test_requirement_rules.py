@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements i
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements.model import (
     Variables,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import rendered
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.settings.host_variables import (
     host_values,
@@ -36,6 +37,31 @@ DEFAULTS = yaml.safe_load("""{
     resolvconf_mode: host_resolvconf, kubelet_shutdown_grace_period: 60s, cilium_version: 1.19.3,
     cilium_cni_exclusive: true, cilium_tunnel_mode: vxlan, gateway_api_channel: standard, gateway_api_version: 1.5.1
 }""")
+# Mocks of the two Kubespray templates that the rules render, with only the keys that they read.
+TEMPLATES = {
+    rendered.CILIUM: """
+tunnelProtocol: {{ cilium_tunnel_mode }}
+autoDirectNodeRoutes: {{ cilium_auto_direct_node_routes | d(false) }}
+kubeProxyReplacement: {{ cilium_kube_proxy_replacement | d(false) }}
+cni: {exclusive: {{ cilium_cni_exclusive }} }
+gatewayAPI: {enabled: {{ cilium_gateway_api_enabled | d(false) }} }
+l2announcements: {enabled: {{ cilium_l2announcements | d(false) }} }
+ipam: {mode: cluster-pool, operator: {clusterPoolIPv4PodCIDRList: [{{ cilium_pool_cidr | d('') }}]}}
+ipv4: {enabled: {{ cilium_enable_ipv4 | d(false) }} }
+ipv6: {enabled: {{ cilium_enable_ipv6 | d(false) }} }
+enableIPv4Masquerade: true
+enableIPv6Masquerade: true
+ipv4NativeRoutingCIDR: "{{ cilium_native_routing_cidr | d('') }}"
+ipv6NativeRoutingCIDR: "{{ cilium_native_routing_cidr_ipv6 | d('') }}"
+""",
+    rendered.KUBELET: """
+enforceNodeAllocatable: [{{ kubelet_enforce_node_allocatable | d('') }}]
+kubeReservedCgroup: {{ '/kube' if kube_reserved | d(false) else '' }}
+systemReservedCgroup: {{ '/system' if system_reserved | d(false) else '' }}
+imageGCHighThresholdPercent: {{ kubelet_image_gc_high_threshold | d('') }}
+""",
+}
+NATIVE = "cilium_extra_values: {routingMode: native}"
 BALANCER = "loadbalancer_apiserver: {address: 192.0.2.9}"
 OTHER_PORT = "loadbalancer_apiserver: {address: 192.0.2.9, port: 8443}"
 LOCAL = "loadbalancer_apiserver_localhost: true"
@@ -97,6 +123,8 @@ FAULTS = {
     ],
     ("dns_misconfigured", "block"): [
         "dns_mode: manual",
+        "container_manager: docker, resolvconf_mode: docker_dns, docker_dns_search_domains: [x, y], "
+        "searchdomains: [a, b, c, d, e]",
         "upstream_dns_servers: [127.0.0.53]",
         "upstream_dns_servers: [192.0.2.53, '169.254.25.10:53']",
         "skydns_server: 10.96.0.10",
@@ -121,6 +149,10 @@ FAULTS = {
         f"{CILIUM}, kube_network_plugin_multus: true",
         f"{CILIUM}, gateway_api_enabled: true, cilium_gateway_api_enabled: true",
         f"{CILIUM}, cilium_pool_cidr: 10.0.0.0/8",
+        f"{CILIUM}, {NATIVE}, cilium_enable_ipv4: true",
+        f"{CILIUM}, {NATIVE}, {IPV6}, kube_network_node_prefix_ipv6: 72, cilium_enable_ipv6: true",
+        f"{CILIUM}, cilium_auto_direct_node_routes: true",
+        f"{CILIUM}, cilium_tunnel_mode: disabled",
         "calico_vxlan_mode: Never, calico_ipip_mode: Always",
         "kube_network_plugin: macvlan, kube_proxy_masquerade_all: true",
         "kube_network_plugin: kube-ovn, kube_ovn_node_switch_cidr: 10.233.0.0/16",
@@ -132,8 +164,6 @@ FAULTS = {
         "calico_pool_cidr: 10.233.0.0/16",
         f"{IPV6}, calico_pool_cidr_ipv6: 'fd02::/64'",
         f"{CILIUM}, cilium_l2announcements: true",
-        f"{CILIUM}, cilium_tunnel_mode: disabled, cilium_enable_ipv4: true, cilium_enable_ipv4_masquerade: true",
-        f"{CILIUM}, cilium_auto_direct_node_routes: true",
         "peer_with_router: true",
         f"{FLANNEL}, flannel_backend_type: hostgw",
         "kube_proxy_remove: true",
@@ -141,6 +171,8 @@ FAULTS = {
     ],
     ("component_misconfigured", "block"): [
         "kube_webhook_token_auth: true",
+        "kube_api_anonymous_auth: false",
+        "kube_api_anonymous_auth: 'false'",
         "kube_webhook_authorization: true",
         "authorization_modes: [Node, RBAC, Webhook]",
         "kube_apiserver_enable_admission_plugins: [EventRateLimit]",
@@ -159,7 +191,9 @@ FAULTS = {
         "kube_oidc_auth: true, kube_oidc_client_id: k8s",
         "kube_oidc_auth: true, kube_oidc_url: 'https://example.com'",
         "kube_pod_security_use_default: true",
-        "kube_api_anonymous_auth: false",
+        "kube_api_anonymous_auth: false, "
+        "kubeadm_patches: [{target: kube-apiserver, patch: {spec: {containers: [{livenessProbe: null}]}}}]",
+        "kube_api_anonymous_auth: true, kube_kubeadm_apiserver_extra_args: {anonymous-auth: 'false'}",
         "container_manager: docker, docker_cgroup_driver: systemd, kubelet_cgroup_driver: cgroupfs",
         "metrics_server_enabled: true, metrics_server_kubelet_insecure_tls: false",
         "metallb_enabled: true",
@@ -214,20 +248,36 @@ ROWS += [
 ]
 
 
+@pytest.fixture(scope="module")
+def mock_root(tmp_path_factory):
+    root = tmp_path_factory.mktemp("kubespray")
+    for name, text in TEMPLATES.items():
+        (root / name).parent.mkdir(parents=True)
+        (root / name).write_text(text)
+    return root
+
+
+@pytest.fixture
+def judge(mock_root):
+    return lambda given: evaluate.judge(given, root=mock_root)
+
+
 def values(text="", **more):
     return Values({**DEFAULTS, **yaml.safe_load(f"{{{text}}}"), **more}, DataLoader())
 
 
 @pytest.mark.parametrize(("text", "expected"), ROWS)
-def test_each_invalid_setting_yields_one_finding_that_the_suggested_value_clears(text, expected):
-    (problem,) = evaluate.judge(values(text)).problems
+def test_each_invalid_setting_yields_one_finding_that_the_suggested_value_clears(
+    judge, text, expected
+):
+    (problem,) = judge(values(text)).problems
     assert (problem["id"], problem["severity"]) == expected
     if assignment := re.match(r"Set (\w+: .+?)\.(?: |$)", problem["fix"]):
-        assert evaluate.judge(values(f"{text}, {assignment[1]}")).problems == []
+        assert judge(values(f"{text}, {assignment[1]}")).problems == []
 
 
-def test_every_rule_is_covered_by_a_test_case():
-    faults = [Variables(values(text)) for text, _expected in ROWS]
+def test_every_rule_is_covered_by_a_test_case(mock_root):
+    faults = [Variables(values(text), mock_root) for text, _expected in ROWS]
     rules = [
         rule for table in evaluate.TABLES.values() if table is not formats.RULES for rule in table
     ]
@@ -235,26 +285,28 @@ def test_every_rule_is_covered_by_a_test_case():
 
 
 @pytest.mark.parametrize("text", VALID)
-def test_valid_settings_pass(text):
-    assert evaluate.judge(values(text)).passed == list(evaluate.TABLES)
+def test_valid_settings_pass(judge, text):
+    assert judge(values(text)).passed == list(evaluate.TABLES)
 
 
 @needs_kubespray
 @pytest.mark.parametrize("text", ["", VIP, CILIUM, "kube_network_plugin: kube-ovn"])
 def test_valid_settings_pass_with_the_defaults_of_the_installed_kubespray(text):
-    assert evaluate.judge(host_values(ROOT, yaml.safe_load(f"{{{text}}}"))).problems == []
+    assert (
+        evaluate.judge(host_values(ROOT, yaml.safe_load(f"{{{text}}}")), root=ROOT).problems == []
+    )
 
 
 @needs_kubespray
 def test_custom_local_api_proxy_port_with_cilium_is_reported_with_real_kubespray_defaults():
     given = yaml.safe_load(f"{{{CILIUM}, loadbalancer_apiserver_port: 8443}}")
-    (problem,) = evaluate.judge(host_values(ROOT, given)).problems
+    (problem,) = evaluate.judge(host_values(ROOT, given), root=ROOT).problems
     assert "localhost:8443" in problem["message"]
 
 
-def test_finding_shows_the_invalid_value_unless_it_may_contain_a_secret():
+def test_finding_shows_the_invalid_value_unless_it_may_contain_a_secret(judge):
     text = "bin_dir: bin, kube_webhook_token_auth: true, kube_webhook_token_auth_url: 'me:hunter2@example.com'"
-    first, second = evaluate.judge(values(text)).problems
+    first, second = judge(values(text)).problems
     assert first == block(
         "setting_invalid",
         "bin_dir is bin; expected an absolute path.",
@@ -272,9 +324,84 @@ def test_checks_are_unknown_if_a_variable_depends_on_ungathered_facts():
 
 
 @pytest.mark.parametrize("odd", [7, "x", [{"a": None}], {"a": []}])
-def test_a_value_of_the_wrong_type_crashes_no_rule(odd):
+def test_a_value_of_the_wrong_type_crashes_no_rule(judge, odd):
     for text, _expected in ROWS:
         last = list(yaml.safe_load(f"{{{text}}}"))[-1]
-        assert "check_crashed" not in str(evaluate.judge(values(text, **{last: odd})).problems), (
-            text
-        )
+        assert "check_crashed" not in str(judge(values(text, **{last: odd})).problems), text
+
+
+DIRECT = (
+    f"{CILIUM}, cilium_auto_direct_node_routes: true, cilium_native_routing_cidr: 10.233.64.0/18"
+)
+
+
+@needs_kubespray
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        (DIRECT, "in tunnel mode"),
+        (f"{DIRECT}, {NATIVE}", ""),
+        (f"{DIRECT}, {NATIVE}, cilium_tunnel_mode: ''", ""),
+        (f"{DIRECT}, cilium_install_extra_flags: --set routingMode=native", ""),
+        (f"{DIRECT}, cilium_config_extra_vars: {{routing-mode: native}}", ""),
+        (f"{DIRECT}, cilium_agent_extra_args: [--routing-mode=native]", ""),
+        (f"{CILIUM}, cilium_extra_values: {{autoDirectNodeRoutes: true}}", "in tunnel mode"),
+        (f"{CILIUM}, cilium_extra_values: {{tunnelProtocol: disabled}}", "protocol disabled"),
+        (f"{CILIUM}, {NATIVE}", "cilium_native_routing_cidr does not"),
+        (f"{CILIUM}, {NATIVE}, cilium_ip_masq_agent_enable: true", ""),
+        (f"{CILIUM}, cilium_pool_cidr: 10.0.0.0/8, cilium_ipam_mode: kubernetes", ""),
+        ("kubelet_image_gc_high_threshold: 70", "is not below"),
+        ("kubelet_config_extra_args: {imageGCHighThresholdPercent: 70}", "is not below"),
+        (
+            "kubelet_image_gc_high_threshold: 70, kubelet_config_extra_args: {imageGCLowThresholdPercent: 50}",
+            "",
+        ),
+        ("kubelet_config_extra_args: {enforceNodeAllocatable: [kube-reserved]}", "no cgroup"),
+        ("kubelet_enforce_node_allocatable: 'pods,kube-reserved', kube_reserved: true", ""),
+        ("kube_api_anonymous_auth: '{{ undef() }}'", ""),
+        (
+            "kube_api_anonymous_auth: false, kube_apiserver_use_authentication_config_file: true",
+            "never becomes",
+        ),
+    ],
+)
+def test_rules_evaluate_what_the_installed_kubespray_renders(tmp_path, text, expected):
+    for name in TEMPLATES:
+        (tmp_path / name).parent.mkdir(parents=True)
+        # Unit tests have no collection loader, which a lookup with a fully qualified name needs.
+        (tmp_path / name).write_text((ROOT / name).read_text().replace("ansible.builtin.", ""))
+    judged = evaluate.judge(host_values(ROOT, yaml.safe_load(f"{{{text}}}")), root=tmp_path)
+    assert [each for each in judged.unknown if each.id.startswith(("network", "component"))] == []
+    assert [expected in each["message"] for each in judged.problems] == ([True] if expected else [])
+
+
+def test_tunnel_mode_disabled_passes_if_the_template_renders_native_routing(tmp_path):
+    (template := tmp_path / rendered.CILIUM).parent.mkdir(parents=True)
+    template.write_text(
+        "{% if cilium_tunnel_mode == 'disabled' %}\nroutingMode: native\n{% endif %}\n"
+    )
+    judged = evaluate.judge(values(f"{CILIUM}, cilium_tunnel_mode: disabled"), root=tmp_path)
+    assert "network_misconfigured" in judged.passed
+
+
+@pytest.mark.parametrize(
+    "more",
+    [
+        {"cilium_install_extra_flags": "-f /root/own.yaml"},
+        {"cilium_tunnel_mode": trusted("{{ a_fact }}")},
+    ],
+)
+def test_cilium_settings_that_cannot_be_rendered_are_unknown(judge, more):
+    judged = judge(values(CILIUM, **more))
+    assert judged.problems == []
+    assert "network_misconfigured" in [each.id for each in judged.unknown]
+
+
+def test_rendering_runs_no_lookup_of_an_unrelated_variable(tmp_path):
+    (tmp_path / "a.j2").write_text("port: {{ lookup('vars', 'kube_apiserver_port') }}")
+    given = host_values(
+        tmp_path,
+        {"kube_apiserver_port": 1, "key": f"{{{{ lookup('password', '{tmp_path}/key') }}}}"},
+    )
+    assert rendered.document(tmp_path / "a.j2", given) == {"port": 1}
+    assert not (tmp_path / "key").exists()

@@ -10,11 +10,19 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible import constants as C
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import wrong
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import versions
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.prediction import (
+    string_booleans,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import booleans
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.booleans import AsText
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.settings.host_variables import (
+    host_values,
+)
+from ansible_collections.k8n.cluster.tests.unit.real_kubespray import ROOT, needs_kubespray
 
 
 def find(folder: Path, line: str, given: dict[str, Any], strict: bool = False) -> list[AsText]:
@@ -104,3 +112,53 @@ def test_warning_for_a_string_boolean_explains_the_effect_and_how_to_write_a_boo
             "Use a boolean: a: true in group_vars, without quotes, or -e '{\"a\": true}'.",
         ),
     ]
+
+
+# Before ansible-core 2.19, no condition fails because of its type.
+IS_STRICT = not getattr(C, "ALLOW_BROKEN_CONDITIONALS", True)
+GROUPS = {name: ["node"] for name in ("kube_control_plane", "etcd", "kube_node")}
+
+
+def failure(root: Path, name: str, **given: Any) -> str:
+    values = host_values(root, {name: "false", **given}, groups=GROUPS)
+    return string_booleans.with_failures([AsText(name, "false", False, ())], root, values)[0].fails
+
+
+@pytest.mark.parametrize(
+    ("task", "fails"),
+    [
+        ("{ping: , when: drain}", True),
+        ("{ping: , when: [enabled, drain]}", True),
+        ('{ping: , when: ["inventory_hostname == groups.etcd[0]", drain]}', True),
+        ('{ping: , when: ["inventory_hostname != groups.etcd[0]", drain]}', False),
+        ("{ping: , when: [not enabled, drain]}", False),
+        ("{ping: , when: not drain}", False),
+        ("{ping: , when: [ansible_os_family == 'Debian', drain]}", False),
+        ("{ping: , when: drain | length > 0 and undefined_name}", False),
+        ("{ping: , when: drain, ignore_errors: true}", False),
+        ("{ping: , when: drain, loop: []}", False),
+        ("{ping: , when: drain, tags: [never]}", False),
+        ("{block: [{ping: , when: drain}], when: not enabled}", False),
+    ],
+)
+def test_failure_is_predicted_only_for_a_condition_that_is_certainly_evaluated(
+    tmp_path: Path, task: str, fails: bool
+) -> None:
+    (tmp_path / "playbooks").mkdir()
+    (tmp_path / "playbooks/cluster.yml").write_text(
+        f"- hosts: k8s_cluster\n  tasks:\n    - {task}\n"
+    )
+    expected = "playbooks/cluster.yml" if fails and IS_STRICT else ""
+    assert failure(tmp_path, "drain", enabled=True) == expected
+
+
+@needs_kubespray
+def test_string_boolean_blocks_if_the_installed_kubespray_fails_on_it() -> None:
+    assert bool(failure(ROOT, "helm_enabled")) is IS_STRICT
+    assert failure(ROOT, "cilium_encryption_enabled") == ""
+    found = [AsText("a", "true", True, (), "roles/a/tasks/main.yml:3")]
+    (problem,) = wrong.judge(
+        [], {}, versions.read("2.32.0", "", lambda _name: None), as_text=found
+    ).problems
+    assert problem["severity"] == "block"
+    assert "Kubespray fails at roles/a/tasks/main.yml:3" in problem["message"]
