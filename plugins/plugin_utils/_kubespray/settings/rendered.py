@@ -23,8 +23,9 @@ KUBELET = "roles/kubernetes/node/templates/kubelet-config.v1beta1.yaml.j2"
 CILIUM = "roles/network_plugin/cilium/templates/values.yaml.j2"
 # The value of a variable that can be evaluated only during the run.
 LATER = "k8n-later"
-_EXPRESSION = re.compile(r"\{\{.*?\}\}", re.DOTALL)
-_STATEMENT = re.compile(r"\{%.*?%\}", re.DOTALL)
+_EXPRESSION = re.compile(r"\{[{%].*?[%}]\}", re.DOTALL)
+# Matches the statements in which a placeholder would change the structure of the result.
+_BRANCH = re.compile(r"\{%-?\s*(?:if|elif|for)\b.*?%\}", re.DOTALL)
 
 
 def document(path: Path, values: Values) -> dict[str, Any] | None:
@@ -34,13 +35,12 @@ def document(path: Path, values: Values) -> dict[str, Any] | None:
     except (OSError, ValueError):
         return None
     values = values.resolved()
-    deciding = words_of(" ".join(_STATEMENT.findall(text)))
     # Evaluating vars or hostvars would run every lookup, including those that create Kubespray's credentials.
-    names = (deciding | words_of(" ".join(_EXPRESSION.findall(text)))) - {"vars", "hostvars"}
+    names = words_of(" ".join(_EXPRESSION.findall(text))) - {"vars", "hostvars"}
     later = {
         name: LATER for name in names if values.raw(name) is not None and values.get(name) is None
     }
-    if later.keys() & deciding:
+    if later.keys() & words_of(" ".join(_BRANCH.findall(text))):
         return None
     # A leading comment line stops Ansible from converting the result to a dictionary.
     result = values.beside(later).evaluate(as_templates(f"#\n{text}"), escape_backslashes=False)
