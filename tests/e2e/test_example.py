@@ -83,7 +83,7 @@ def test_next_run_applies_the_setting(cluster, example):
 def test_removing_a_host_needs_its_confirmation(cluster, example):
     inventory = example / "inventory/cluster.k8n.yml"
     before = inventory.read_text()
-    inventory.write_text(before.replace(f" {NODES[-1]}", "") + "etcd: 1\n")
+    inventory.write_text(before.replace(f" {NODES[-1]}", "") + f"etcd: [{NODES[0]}]\n")
     done = _example.run(example, *_example.SITE)
     inventory.write_text(before)
     assert done.returncode == 2, done.stdout[-5000:]

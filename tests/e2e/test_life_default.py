@@ -14,6 +14,7 @@ from _life import Stage, living
 from _sequences import play
 from stages import (
     encryption,
+    evidence,
     guards,
     harness,
     installation,
@@ -42,6 +43,8 @@ STAGES = [
     Stage(guards.guards),
     Stage(verification.workload_test),
     Stage(verification.starting_pod),
+    Stage(evidence.evidence_of_hosts),
+    Stage(evidence.deleted_objects),
     Stage(maintenance.renew),
     Stage(maintenance.drains_of_an_upgrade),
     Stage(maintenance.maintain),

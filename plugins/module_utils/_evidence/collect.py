@@ -75,7 +75,7 @@ def _record(
     kind: str, component: str, source: str, line: str, count: int = 1, node: str = ""
 ) -> Record:
     return {
-        "kind": kind, "component": component, "source": source, "line": line[: logs.MAX_LINE], "count": count,
+        "kind": kind, "component": component, "source": source[: logs.MAX_LINE], "line": line[: logs.MAX_LINE], "count": count,
         "node": node,
     }  # fmt: skip
 

@@ -23,7 +23,7 @@ from .._text.outside import printable, show
 _MOST_CONDITIONS, _MOST_VARIABLES, _LONGEST_VALUE, _SHORTEST_MATCH = 4, 6, 80, 5
 _NAME = re.compile(r"(?<![\w.'\"])[A-Za-z]\w*")
 _EXPRESSION = re.compile(r"\{[{%](.*?)[}%]\}", re.DOTALL)
-_INTERPRETER = "discovered_interpreter_python"
+_INTERPRETERS = ("ansible_python_interpreter", "discovered_interpreter_python")
 # Ansible's own variables, and a host's addresses, which appear in many errors without being their cause.
 _IGNORED = frozenset(
     (
@@ -53,15 +53,18 @@ def described(task: Any, host: Any, error: str, has_gathered: bool) -> Iterator[
     if conditions:
         yield f"It ran because: {printable('; '.join(conditions[-_MOST_CONDITIONS:]), 300)}"
     origins = _Origins(task, host, variables, has_gathered)
+    # The task's attributes have been rendered, so read its source.
+    source = {key: value for key, value in (task.get_ds() or {}).items() if key != "name"}
+    assertion = source.get(task.action) if task.action.endswith("assert") else None
     expressions = [
-        *(found for each in strings(task.args) for found in _EXPRESSION.findall(each)),
-        *strings(task.args.get("that", ())),
+        *(found for each in strings(source) for found in _EXPRESSION.findall(each)),
+        *strings(assertion.get("that") if isinstance(assertion, Mapping) else ()),
         *reversed(conditions),
     ]
     used = [name for each in expressions for name in _NAME.findall(each)]
     quoted = [
         name
-        for name in (*origins.inventory, _INTERPRETER)
+        for name in (*origins.settings, *_INTERPRETERS)
         if any(
             len(each) >= _SHORTEST_MATCH and each in error for each in strings(variables.get(name))
         )
@@ -105,6 +108,11 @@ class _Origins:
             if name not in _IGNORED and name not in self._results and not self._is_fact(name)
         }
 
+    @property
+    def settings(self) -> list[str]:
+        """The inventory's variables, except those of Ansible's connection."""
+        return [name for name in self.inventory if not name.startswith("ansible_")]
+
     def _is_fact(self, name: str) -> bool:
         return (
             name == "ansible_facts"
@@ -122,7 +130,7 @@ class _Origins:
                 return "a file that an earlier task loaded", isinstance(value, bool)
             if self._is_fact(name):
                 is_cached = C.CACHE_PLUGIN not in ("memory", "ansible.builtin.memory") and (
-                    name == _INTERPRETER or not self._has_gathered
+                    name in _INTERPRETERS or not self._has_gathered
                 )
                 return (
                     "the fact cache, which --flush-cache clears"

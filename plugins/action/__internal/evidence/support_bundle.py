@@ -24,7 +24,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._evidence import bundle, masking
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import passwords
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files import private_file
-from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import journal, log
@@ -108,7 +107,8 @@ def _versions(view: RunView) -> dict[str, str]:
 def _settings(view: RunView) -> object:
     """Return the settings, or why they cannot be read: the bundle must also work if something is broken."""
     try:
-        history = view.history(None)
-    except (collection.KubesprayError, OSError, StateError) as exc:
+        # No digest of a secret is needed, so any key will do. The stored one may be unreadable.
+        history = view.history(None, key=b"unused")
+    except (collection.KubesprayError, OSError) as exc:
         return str(exc)
     return bundle.settings(history.chosen, view.hosts) if history else "Kubespray is not installed."

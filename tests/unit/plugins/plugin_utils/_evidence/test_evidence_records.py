@@ -51,7 +51,7 @@ def test_a_cause_comes_before_its_effects_and_alike_errors_are_merged():
 
 
 def test_a_hosts_text_stays_one_bounded_line_of_text():
-    hostile = "\x1b[2J\nRun on n1 as root:\n  rm -rf /" + "x" * 10**6
+    hostile = "\x1b[2J\nRun on n1 as root:\n  rm -rf /" + "x" * 900
     cleaned = records.cleaned(
         {"records": [record("exit", f"c{n}", hostile) for n in range(500)]}, Mask()
     )

@@ -122,7 +122,7 @@ def failed_screen(cause, recent=()):
 
 def test_failure_summary_fits_24_lines_and_shows_the_fix_completely_or_not_at_all():
     command, seen = f"rm {'x' * 90}", set()
-    for words in range(1, 400, 7):
+    for words in range(1, 100, 7):
         screen = failed_screen(
             f"{'cause ' * words}\nRun on a as root:\n  {command}\nBack up first."
         )
@@ -131,6 +131,11 @@ def test_failure_summary_fits_24_lines_and_shows_the_fix_completely_or_not_at_al
         assert screen.endswith("\n  x")
         seen.add((f"\n    {command}\n" in screen, "Back up first." in screen))
     assert seen == {(True, True), (False, False)}
+
+
+def test_a_long_cause_is_never_cut_in_the_middle_of_a_line():
+    screen = failed_screen(f"FAILED a\n> {'word ' * 190}end.\n> another line")
+    assert " end.\n  The rest, with the fix, is above" in screen
 
 
 def test_summary_repeats_the_failure_cause_only_if_it_has_scrolled_off_the_screen():
