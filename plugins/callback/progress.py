@@ -71,8 +71,8 @@ from ansible import context
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import callback_loader
 from ansible.release import __version__ as core_version
-from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.failed_run import FailedRun
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import fix_options, fix_paths
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.failed_run import FailedRun
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import (
     command,

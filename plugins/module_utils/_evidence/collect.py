@@ -72,10 +72,10 @@ def collect(host: Host) -> list[Record]:
 
 
 def _record(
-    kind: str, component: str, source: str, line: str, count: int = 1, node: str = ""
+    kind: str, component: str, source: str, line: str, persists: bool = True, node: str = ""
 ) -> Record:
     return {
-        "kind": kind, "component": component, "source": source[: logs.MAX_LINE], "line": line[: logs.MAX_LINE], "count": count,
+        "kind": kind, "component": component, "source": source[: logs.MAX_LINE], "line": line[: logs.MAX_LINE], "persists": persists,
         "node": node,
     }  # fmt: skip
 
@@ -112,8 +112,8 @@ def _units(now: float) -> Iterator[Record]:
             source = f"{name}.service exited with status {state.get('ExecMainStatus')}"
             yield _record(EXIT, name, source, error or "its journal has no error")
         elif state.get("ActiveState") != "inactive":
-            for line, count in logs.current_errors(logs.journal(unit, since), now):
-                yield _record(ERROR, name, f"{name}.service", line, count)
+            for line, persists in logs.current_errors(logs.journal(unit, since), now):
+                yield _record(ERROR, name, f"{name}.service", line, persists)
     listed = read(["systemctl", "--failed", "--plain", "--no-legend"], _TIMEOUT_SECONDS)
     for unit in [line.split()[0] for line in listed.splitlines() if line.strip()][:5]:
         name = unit.rpartition(".")[0]
@@ -141,8 +141,8 @@ def _pod_logs(now: float) -> Iterator[Record]:
     for directory, paths in by_container.items():
         pod, name = directory.split("/")[-2].split("_")[1], os.path.basename(directory)
         entries = [each for path in paths[-2:] for each in logs.container(path)]
-        for line, count in logs.current_errors(entries, now):
-            yield _record(ERROR, name, f"log of pod {pod}", line, count)
+        for line, persists in logs.current_errors(entries, now):
+            yield _record(ERROR, name, f"log of pod {pod}", line, persists)
 
 
 def _events(host: Host, now: float) -> Iterator[Record]:

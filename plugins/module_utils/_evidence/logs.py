@@ -20,6 +20,8 @@ from .._commands import run
 # An error counts as current if it was logged this recently. Kubernetes clients retry at least once a minute.
 CURRENT_SECONDS = 75
 MAX_LINE = 1000
+# An error persists if it was logged over this long. A short burst is usually a race that has resolved itself.
+_PERSISTS_SECONDS = 8
 _MAX_ERRORS, _TIMEOUT_SECONDS, _MAX_OUTPUT = 3, 6.0, 2**22
 _ERROR = re.compile(
     r'^([EF]\d{4} |[Ee]rror\b|panic|fatal)|"level":"(error|fatal|panic)"|level=(error|fatal)'
@@ -32,7 +34,7 @@ _WARNING = re.compile(
 _DERIVED = re.compile(
     r"CrashLoopBackOff|Main process exited|Failed with result|Scheduled restart|Failed to start \S+\.service"
     r"|Start request repeated|Consumed .* CPU time|^(Start(ed|ing)|Stopp(ed|ing)) |Referenced but unset"
-    r"|code = NotFound|Deactivated successfully"
+    r"|code = NotFound|Deactivated successfully|because it is being terminated|pods \S+ not found"
 )
 _PREFIX = re.compile(
     r'^[IWEF]\d{4} [\d:.]+ +\d+ \S+\] |^time="[^"]+" level=\w+ |^\d{4}/\d\d/\d\d [\d:]+ '
@@ -81,18 +83,22 @@ def last_error(entries: Iterable[Entry]) -> str:
     return plain(static_pod.most_relevant(lines))
 
 
-def current_errors(entries: Iterable[Entry], now: float) -> Iterator[tuple[str, int]]:
-    """Yield the distinct errors that still occur, each with its count. Repeated errors come before single ones."""
+def current_errors(entries: Iterable[Entry], now: float) -> Iterator[tuple[str, bool]]:
+    """Yield the distinct errors that still occur, each with whether it persists. Persistent errors come first."""
     alike: dict[str, list[Entry]] = {}
     for each in entries:
         if (_ERROR.search(each.text) or _WARNING.search(each.text)) and not _DERIVED.search(
             each.text
         ):
             alike.setdefault(pattern(plain(each.text)), []).append(each)
-    current = [each for each in alike.values() if each[-1].at > now - CURRENT_SECONDS]
-    current.sort(key=lambda each: (len(each) == 1, not _ERROR.search(each[-1].text), -each[-1].at))
-    for each in current[:_MAX_ERRORS]:
-        yield plain(each[-1].text), len(each)
+    current = [
+        (same[-1], same[-1].at - same[0].at >= _PERSISTS_SECONDS)
+        for same in alike.values()
+        if same[-1].at > now - CURRENT_SECONDS
+    ]
+    current.sort(key=lambda pair: (not pair[1], not _ERROR.search(pair[0].text), -pair[0].at))
+    for last, persists in current[:_MAX_ERRORS]:
+        yield plain(last.text), persists
 
 
 def pattern(line: str) -> str:

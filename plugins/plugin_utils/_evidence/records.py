@@ -28,7 +28,9 @@ from .._text.outside import printable
 from .._text.words import some
 
 MOST_HOSTS = 10
-_SHAPE = [{"kind": str, "component": str, "source": str, "line": str, "count": int, "node": str}]
+_SHAPE = [
+    {"kind": str, "component": str, "source": str, "line": str, "persists": bool, "node": str}
+]
 _MOST_RECORDS, _MOST_SHOWN, _MOST_OF_ONE = 120, 6, 2
 
 
@@ -39,7 +41,8 @@ class Evidence(NamedTuple):
     component: str
     source: str
     line: str
-    hosts: tuple[str, ...]
+    persists: bool
+    hosts: tuple[str, ...] = ()
 
     @property
     def is_conclusive(self) -> bool:
@@ -74,7 +77,7 @@ def cleaned(result: Mapping[str, Any], mask: Callable[[str], str]) -> list[dict[
                 "component": "",
                 "source": "the host",
                 "line": line,
-                "count": 1,
+                "persists": True,
                 "node": "",
             }
         ]
@@ -82,7 +85,7 @@ def cleaned(result: Mapping[str, Any], mask: Callable[[str], str]) -> list[dict[
         {
             **{key: printable(each[key], 100) for key in ("kind", "component", "node")},
             **{key: printable(mask(each[key][:4000]), logs.MAX_LINE) for key in ("source", "line")},
-            "count": each["count"],
+            "persists": each["persists"],
         }
         for each in (found or ())[:_MOST_RECORDS]
     ]
@@ -91,7 +94,6 @@ def cleaned(result: Mapping[str, Any], mask: Callable[[str], str]) -> list[dict[
 def ranked(by_host: Mapping[str, Any]) -> list[Evidence]:
     """Merge the cleaned records of the hosts, and sort them so that a cause comes before its effects."""
     alike: dict[tuple[str, str], Evidence] = {}
-    counts: dict[tuple[str, str], int] = {}
     listed = [
         (host, each) for host, found in by_host.items() if fits(found, _SHAPE) for each in found
     ]
@@ -99,16 +101,13 @@ def ranked(by_host: Mapping[str, Any]) -> list[Evidence]:
         # An event names its pod's node. Otherwise the host that returned the record is the one that it is about.
         about = each["node"] if each["node"] in by_host else host
         key = (each["source"] if each["kind"] in (DISK, UNREAD) else "", logs.pattern(each["line"]))
-        first = alike.get(key, Evidence(*(each[name] for name in Evidence._fields[:4]), ()))
-        alike[key] = first._replace(hosts=tuple(dict.fromkeys((*first.hosts, about))))
-        counts[key] = max(counts.get(key, 0), each["count"])
-
-    def position(key: tuple[str, str]) -> tuple[int, bool, int]:
-        each = alike[key]
-        is_single = not each.is_conclusive and counts[key] < 2
-        return KINDS.index(each.kind), is_single, exits.rank(each.component)
-
-    return [alike[key] for key in sorted(alike, key=position)]
+        first = alike.get(key) or Evidence(*(each[name] for name in Evidence._fields[:-1]))
+        hosts = tuple(dict.fromkeys((*first.hosts, about)))
+        alike[key] = first._replace(hosts=hosts, persists=first.persists or each["persists"])
+    return sorted(
+        alike.values(),
+        key=lambda each: (KINDS.index(each.kind), not each.persists, exits.rank(each.component)),
+    )
 
 
 def shortlist(found: Iterable[Evidence], most: int = _MOST_SHOWN) -> list[Evidence]:

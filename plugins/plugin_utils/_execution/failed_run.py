@@ -109,7 +109,11 @@ class FailedRun:
         named = f"{failed.get_name()} {failed.get_path()} {error}"
         # Errors of running components are common during a deployment, so only those of a named one may be the cause.
         likely = [each for each in found if each.is_conclusive or _mentions(named, each.component)]
-        lines = [*records.lines([*dict.fromkeys((*likely, *found))], _HEADING)]
+        lines = [
+            *records.lines(
+                [*dict.fromkeys((*likely, *(each for each in found if each.persists)))], _HEADING
+            )
+        ]
         if is_read and (silent := [each for each in hosts if each not in by_host]):
             lines.append(
                 f"Could not read {some(silent)}: unreachable, or no response within {_SECONDS} s."

@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 
 from .._checks import levels
 from .._checks.commands import playbook
-from .._checks.deployed import check, drift
+from .._checks.deployed import check, drift, objects
 from .._checks.deployed.model import CLUSTER
 from .._checks.model import Judged
 from .._live.cluster import Cluster
@@ -66,12 +66,14 @@ def evaluate(
         cluster, lost, workload, lambda place: host_checks.get(place, checks), missing
     )
     found = located({**hosts, CLUSTER: whole})
+    warnings = [each for each in found if each[1]["severity"] != levels.BLOCK]
+    # Deleted objects count as drift, which a plan shows even if it has steps.
+    deleted = [each for each in warnings if each[1]["id"] == objects.ID]
+    of_hosts = {host: Judged([drift.problem(each, is_applying)]) for host, each in drifted.items()}
     return Health(
         [each for each in found if each[1]["severity"] == levels.BLOCK],
-        located(
-            {host: Judged([drift.problem(each, is_applying)]) for host, each in drifted.items()}
-        ),
-        [each for each in found if each[1]["severity"] != levels.BLOCK],
+        [*located(of_hosts), *deleted],
+        [each for each in warnings if each not in deleted],
     )
 
 

@@ -30,8 +30,12 @@ _MOST = 2
 
 
 def add(report: Report, found: Sequence[Evidence]) -> list[Evidence]:
-    """Add the evidence to the report's blocking findings, and return the evidence that explains none of them."""
+    """Add the evidence to the report's blocking findings, and return the other evidence that is worth showing.
+
+    Errors of running components are worth showing only if they persist, and a finding has no conclusive evidence.
+    """
     used: set[Evidence] = set()
+    is_open = False
     hosts = {place.name for place in report.hosts}
     for place in report.places:
         host = place.name if place.name in hosts else ""
@@ -39,7 +43,9 @@ def add(report: Report, found: Sequence[Evidence]) -> list[Evidence]:
             if problem["severity"] == BLOCK:
                 place.judged.problems[number], own = _explained(problem, host, found)
                 used.update(own)
-    return [each for each in found if each not in used]
+                is_open |= not any(each.is_conclusive for each in own)
+    others = (each for each in found if each not in used)
+    return [each for each in others if each.is_conclusive or (is_open and each.persists)]
 
 
 def _explained(

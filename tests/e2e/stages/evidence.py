@@ -21,7 +21,7 @@ def last_screen(ran):
 
 def messages(cluster, check):
     report = json.loads((cluster.directory / "reports/verify.json").read_text())
-    return " ".join(each["message"] for each in report["findings"] if each["id"] == check)
+    return " ".join(each["message"] for each in report["findings"] if each["check"] == check)
 
 
 def evidence_of_hosts(cluster):
@@ -38,7 +38,9 @@ def evidence_of_hosts(cluster):
         ran = cluster.run(*VERIFY)
         assert "containerLogMaxFiles must be greater than 1" in last_screen(ran), ran.output
         assert "To find the cause" not in last_screen(ran), ran.output
-        assert "failed to load TOML" in messages(cluster, "configuration_not_loaded"), ran.output
+        assert "toml: expected character ]" in messages(cluster, "configuration_not_loaded"), (
+            ran.output
+        )
         assert "Restart them" not in ran.output
     finally:
         cluster.said(

@@ -14,6 +14,7 @@ from collections.abc import Iterator
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
+from ..._text.secrets import masked
 from ..commands import container_log, journal, playbook
 from ..isolation import isolated
 from ..model import Finding, Stage, Unknown
@@ -82,7 +83,7 @@ def _host(cluster: Cluster, host: str) -> Iterator[Finding]:
             "api_server_silent",
             "The API server on this host does not respond to local requests with admin.conf: "
             f"{part['errors'].get('version')}."
-            + (f" Last log message: {part['last_words']}" if part["last_words"] else ""),
+            + (f" Last log message: {masked(part['last_words'])}" if part["last_words"] else ""),
             "Correct the error in the API server log or the kubelet log. The kubelet restarts the API server within "
             "five minutes of a change to /etc/kubernetes/manifests/kube-apiserver.yaml.",
             [container_log("kube-apiserver"), journal("kubelet")],

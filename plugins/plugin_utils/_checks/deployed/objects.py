@@ -30,7 +30,7 @@ CHECKS = (
         Stage.CONTROL_PLANE, escalates=True,
     ),
 )  # fmt: skip
-_ID, _KEY = CHECKS[0].id, "objects"
+ID, _KEY = CHECKS[0].id, "objects"
 # Prefixes of the checks that a missing object can make fail.
 _EFFECTS = (
     "cluster_dns_", "daemonset_", "host_to_pod_", "kubelet_unreachable", "node_port_", "pod_", "service_unreachable",
@@ -86,9 +86,9 @@ def evaluate(
 ) -> Iterator[Finding]:
     """Yield the finding. It blocks if one of the `others` has a blocking problem that it may explain."""
     if present(cluster) is None:
-        yield Unknown(_ID, "could not list the objects.")
+        yield Unknown(ID, "could not list the objects.")
     elif missing is None:
-        yield Skipped(_ID, "no objects are recorded yet.")
+        yield Skipped(ID, "no objects are recorded yet.")
     elif missing:
         is_cause = any(
             each["severity"] == "block" and each["id"].startswith(_EFFECTS)
@@ -100,7 +100,7 @@ def evaluate(
             playbook("adopt", purpose="If you deleted them on purpose"),
         ]
         yield problem_of(
-            _ID,
+            ID,
             "block" if is_cause else "warn",
             f"Objects that kubeadm or Kubespray created have been deleted: {listed(map(title, missing))}.",
             Fix("Restore them, or accept their removal.", commands),

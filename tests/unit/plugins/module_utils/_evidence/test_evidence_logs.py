@@ -38,7 +38,7 @@ def test_times_are_read_in_any_zone(stamp):
     assert logs.seconds(f"{stamp} stderr F text") == NOW
 
 
-def test_only_errors_that_still_occur_are_returned_and_repeated_ones_come_first():
+def test_only_errors_that_still_occur_are_returned_and_persistent_ones_come_first():
     entries = [
         Entry(NOW - 300, "E0104 17:55:00.1 1 a.go:1] resolved since"),
         Entry(NOW - 200, "[INFO] plugin/kubernetes: request 17: services is forbidden"),
@@ -48,8 +48,8 @@ def test_only_errors_that_still_occur_are_returned_and_repeated_ones_come_first(
         Entry(NOW - 3, "I0104 17:59:57.1 1 a.go:1] no error here"),
     ]
     assert [*logs.current_errors(entries, NOW)] == [
-        ("[INFO] plugin/kubernetes: request 18: services is forbidden", 2),
-        ("once", 1),
+        ("[INFO] plugin/kubernetes: request 18: services is forbidden", True),
+        ("once", False),
     ]
 
 

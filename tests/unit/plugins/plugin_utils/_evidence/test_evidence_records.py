@@ -17,7 +17,7 @@ def record(kind, component, line, **more):
         "component": component,
         "source": component,
         "line": line,
-        "count": 2,
+        "persists": True,
         "node": "",
         **more,
     }
