@@ -73,7 +73,7 @@ jobs:
         files:
           - life_default
           - life_stacked
-          - one_host three_hosts broken two_members interrupted_early interrupted_late bundle
+          - one_host example three_hosts broken two_members interrupted_early interrupted_late bundle
           - demo settings plain_kubespray default_upgrade
           - runners next_release
     steps:

@@ -19,7 +19,7 @@ class CallbackModule(CallbackBase):
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
-    CALLBACK_NAME = "k8n_evidence"
+    CALLBACK_NAME = "k8n.cluster.evidence"
     CALLBACK_NEEDS_ENABLED = False
 
     def __init__(self) -> None:

@@ -35,7 +35,7 @@ def example(cluster, place):
 
 def set_max_pods(example, count):
     settings = example / "inventory/group_vars/k8s_cluster/settings.yml"
-    settings.write_text(f"kubelet_max_pods: {count}\n")
+    settings.write_text(settings.read_text().replace("pods: 110", f"pods: {count}"))
 
 
 def max_pods(cluster):

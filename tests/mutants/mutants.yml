@@ -313,7 +313,7 @@
 
 # Mutations of the playbooks' imports and task options.
 - file: playbooks/deploy.yml
-  find: "import_playbook: k8n.cluster.preflight\n"
+  find: "import_playbook: __internal/preflight.yml\n"
   put: "import_playbook: k8n.cluster.preflight_before_prepare\n"
   tests: [playbooks/test_wiring.py]
 - file: playbooks/deploy.yml

@@ -75,8 +75,8 @@ def _record(
     kind: str, component: str, source: str, line: str, persists: bool = True, node: str = ""
 ) -> Record:
     return {
-        "kind": kind, "component": component, "source": source[: logs.MAX_LINE], "line": line[: logs.MAX_LINE], "persists": persists,
-        "node": node,
+        "kind": kind, "component": component, "source": source[: logs.MAX_LINE], "line": line[: logs.MAX_LINE],
+        "persists": persists, "node": node,
     }  # fmt: skip
 
 
@@ -168,11 +168,13 @@ def _events(host: Host, now: float) -> Iterator[Record]:
         ):
             seen.add((name, each.get("reason")))
             # A failed probe is a symptom, and the pod's own log is more likely to have the cause.
+            is_probe = each.get("reason") == "Unhealthy"
             yield _record(
-                ERROR if each.get("reason") == "Unhealthy" else EVENT,
+                ERROR if is_probe else EVENT,
                 name,
                 f"event {each.get('reason')} of {kind} {name}",
                 " ".join(each.get("message", "").split()),
+                persists=not is_probe,
                 node=unhealthy.get(name, ""),
             )
 

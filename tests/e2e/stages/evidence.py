@@ -57,14 +57,14 @@ def deleted_objects(cluster):
     kubectl(cluster, "delete clusterrolebinding system:coredns")
     kubectl(cluster, "-n kube-system delete pods -l k8s-app=kube-dns --grace-period=1")
     assert settles(
-        lambda: "forbidden" in kubectl(cluster, "-n kube-system logs -l k8s-app=kube-dns")
+        lambda: "Failed to watch" in kubectl(cluster, "-n kube-system logs -l k8s-app=kube-dns")
     )
     kubectl(cluster, "-n kube-system delete daemonset kube-proxy")
     ran = cluster.run(*VERIFY)
     assert ran.code == 2
     for name in ("ClusterRoleBinding system:coredns", "DaemonSet kube-proxy", APPROVAL):
         assert name in last_screen(ran), ran.output
-    assert "is forbidden" in messages(cluster, "system_pod_not_running"), ran.output
+    assert "Failed to watch" in messages(cluster, "system_pod_not_running"), ran.output
 
     well(cluster.run(*PLAN, *REPAIR))
     well(cluster.run(*APPLY, *REPAIR))

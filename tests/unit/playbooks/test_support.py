@@ -166,6 +166,18 @@ def test_failed_kubespray_task_shows_the_hosts_error_and_its_own_variables(run, 
     assert "the end of the line" in " ".join(" ".join(done.stdout.splitlines()[-23:]).split())
 
 
+def test_check_module_prints_its_fix_once_unless_the_result_is_registered(run, tmp_path):
+    for more, has_copies in (("", False), (", register: result", True)):
+        tasks = f"[{{k8n.cluster.hostname_check: {{expected: other}}{more}}}]"
+        play = f"- {{hosts: kube_node, gather_facts: false, vars: {{ansible_connection: local}}, tasks: {tasks}}}"
+        (tmp_path / "check.yml").write_text(play)
+        output = run("check.yml").stdout
+        assert output.count("FAILED!") == 2, output
+        assert (
+            output.count("it updates /etc/hosts before it sets the hostname") > 1
+        ) == has_copies, output
+
+
 def test_failure_of_the_users_own_task_reads_no_host(run):
     done = run("own.yml")
     assert done.returncode == 2

@@ -120,8 +120,8 @@ PROBE = {
     "installed": Added({}),
     "pause_image": Added(str),
     "not_loaded": Added([{"component": str, "source": str, "error": Added(str)}]),
-    "objects": Added([{"name": str, "creator": str}]),
     "config_maps": Added([{"component": str, "source": str}]),
     "stored_versions": Added(_TEXTS),
+    "objects": Added([{"name": str, "creator": str}]),
     "failures": Added([{"part": str, "reason": str}]),
 }

@@ -128,6 +128,7 @@ def make(monkeypatch):
 
     def make(plugin, args=None, module=None, delegate_to=None):
         task = SimpleNamespace(
+            register="result",
             args=args or {},
             action="k8n.cluster.check",
             async_val=0,

@@ -32,7 +32,9 @@ def check_drift(folder: Path, pods: int, check: bool = False, **more: bool) -> d
     }
     action = ActionModule.__new__(ActionModule)
     action._task = SimpleNamespace(check_mode=check)
-    found: dict[str, dict[str, Any]] = action.act({**given, **more}, variables)["hosts"]
+    found: dict[str, dict[str, Any]] = action.act({"checked": {}, **given, **more}, variables)[
+        "hosts"
+    ]
     assert list(found) == ["n1"]
     return found["n1"]
 

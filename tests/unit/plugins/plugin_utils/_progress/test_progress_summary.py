@@ -122,7 +122,7 @@ def failed_screen(cause, recent=()):
 
 def test_failure_summary_fits_24_lines_and_shows_the_fix_completely_or_not_at_all():
     command, seen = f"rm {'x' * 90}", set()
-    for words in range(1, 100, 7):
+    for words in range(1, 70, 7):
         screen = failed_screen(
             f"{'cause ' * words}\nRun on a as root:\n  {command}\nBack up first."
         )

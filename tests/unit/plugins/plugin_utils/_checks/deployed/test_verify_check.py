@@ -200,7 +200,8 @@ def test_cluster_dns_warns_if_one_server_fails_and_blocks_if_all_do(cluster):
 
 
 def test_healthy_cluster_passes_every_check(cluster):
-    hosts, all_of_it = check.judge(cluster, {})
+    cluster.found["n1"]["objects"] = []
+    hosts, all_of_it = check.judge(cluster, {}, missing=())
 
     workers = {
         each.id
@@ -210,7 +211,8 @@ def test_healthy_cluster_passes_every_check(cluster):
     }
     assert set(hosts["n2"].passed) == set(hosts["n3"].passed) == workers
     assert set(hosts["n1"].passed) == {each.id for judge in JUDGES for each in judge.HOST_CHECKS}
-    assert set(all_of_it.passed) == {each.id for judge in JUDGES for each in judge.CLUSTER_CHECKS}
+    of_cluster = {each.id for judge in JUDGES for each in judge.CLUSTER_CHECKS}
+    assert set(all_of_it.passed) == {*of_cluster, "system_object_missing"}
     for judged in (*hosts.values(), all_of_it):
         assert judged.problems == judged.unknown == judged.skipped == []
         assert len(set(judged.passed)) == len(judged.passed)

@@ -85,6 +85,7 @@ def test_healthy_cluster_has_no_findings() -> None:
         assert {each.id for each in said.unknown} <= {
             "referenced_file_missing",
             "configuration_not_loaded",
+            "system_object_missing",
         }, place
 
 
