@@ -13,11 +13,10 @@ from collections.abc import Mapping
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.system_objects import KUBEADM
 
+from ..index.parsing import words_of
 from ..reach import Roles
 from ..settings.values import Values
 from . import writes
-from .conditions import prepared
-from .rendering import Renderer
 
 # Each row: (parts of an object's name, the phase of kubeadm init that creates it). The last row takes the rest.
 _PHASES = (
@@ -41,7 +40,6 @@ def expected(objects: Mapping[str, str], roles: Roles, values: Values) -> dict[s
     """
     is_applied = any(not creator.startswith(KUBEADM) for creator in objects.values())
     rendered = writes.find(roles, [values], set()).objects if is_applied else ()
-    renderer = Renderer(roles.index, prepared(roles.index, values))
     skipped = str(values.get("kubeadm_init_phases_skip"))
 
     def is_deleted(name: str) -> bool:
@@ -52,7 +50,9 @@ def expected(objects: Mapping[str, str], roles: Roles, values: Values) -> dict[s
             for task in roles.playbook.tasks
             if words <= {*str(task.entry.get("command")).split()}
         )
-        return any(map(renderer.may_run, tasks))
+        # The conditions also need facts, so look only at the switches in them.
+        switches = (words_of(str(task.entry.get("when"))) for task in tasks)
+        return any(all(values.get(name) is not False for name in each) for each in switches)
 
     def is_expected(name: str, creator: str) -> bool:
         if not creator.startswith(KUBEADM):
