@@ -135,19 +135,27 @@ def damaged_database(cluster):
 
 
 def restore_in_place(cluster):
-    """Restore a snapshot that release 0.3.0 of this collection took, on the running cluster.
+    _restore_snapshot_of(cluster, "0.3.0", "9cedc249")
+
+
+def snapshot_of_the_last_release(cluster):
+    _restore_snapshot_of(cluster, "0.4.0", "5d82df18")
+
+
+def _restore_snapshot_of(cluster, release, commit):
+    """Restore a snapshot that an earlier release of this collection took, on the running cluster.
 
     Pods that restarted after the snapshot must end up with IP addresses that Calico's restored IPAM data lists.
     """
     apply(cluster, web(cluster.image))
     assert_rolled_out(cluster, "daemonset/web")
     cluster.unpack(
-        ["git", "archive", "9cedc249", ":!tests"], "0.3.0/ansible_collections/k8n/cluster"
+        ["git", "archive", commit, ":!tests"], f"{release}/ansible_collections/k8n/cluster"
     )
     kubectl(cluster, "create secret generic before-the-snapshot")
-    ran = cluster.paste(f"ANSIBLE_COLLECTIONS_PATH=~/0.3.0 {' '.join(SNAPSHOT)} -K")
+    ran = cluster.paste(f"ANSIBLE_COLLECTIONS_PATH=~/{release} {' '.join(SNAPSHOT)} -K")
     well(ran)
-    assert any("/0.3.0/" in each.place for each in ran.results)
+    assert any(f"/{release}/" in each.place for each in ran.results)
     kubectl(cluster, "delete secret before-the-snapshot")
     kubectl(cluster, "create configmap after-the-snapshot")
     power_loss(cluster, [THIRD])
