@@ -14,6 +14,9 @@ exclude_paths:
   - .nox/
   - .venv/
   - changelogs/changelog.yaml
+  # These need the example's own roles path, collections and vault password. Its integration test runs them.
+  - examples/repository/molecule/
+  - examples/repository/inventory/group_vars/all/vault.yml
   # Recorded output of that release.
   - tests/unit/released/directory-0.3.0/
   # They keep the released return value `values`, whose name ansible-test rejects from 2.21 on.

@@ -92,7 +92,9 @@ def _downloaded(source: str, bin_dir: str) -> Iterator[str]:
         yield source
         return
     # Hardened hosts mount /tmp noexec. The file system of bin_dir must allow execution, or the cluster could not run.
-    parent = next(each for each in (Path(bin_dir), *Path(bin_dir).parents) if each.is_dir())
+    parent = next(
+        (each for each in (Path(bin_dir), *Path(bin_dir).parents) if each.is_dir()), Path("/")
+    )
     with tempfile.TemporaryDirectory(prefix=".k8n-", dir=str(parent)) as directory:
         copy = shutil.copyfile(source, os.path.join(directory, os.path.basename(source)))
         os.chmod(copy, 0o700)

@@ -30,6 +30,10 @@ _LISTS = (
     *((kind, _APPS, _SYSTEM) for kind in ("DaemonSet", "Deployment")),
 )
 _ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration"
+# The field managers that a deployment leaves behind. Kubespray replaces kube-proxy's ConfigMap.
+_USUAL = (
+    KUBEADM, "kubectl", "kubectl-client-side-apply", "kubectl-replace", "kubectl-rollout", "kube-controller-manager",
+)  # fmt: skip
 
 
 def collect(places: Places, timeout: float) -> list[dict[str, str]] | None:
@@ -46,7 +50,25 @@ def _listed(
     # As in the predictions of Kubespray's output, an object without a namespace counts as one of kube-system.
     prefix = f"{kind}{f'.{group}' if group else ''}/{namespace or _SYSTEM}"
     items = ask_pages(places.get(timeout), path, lambda item: item["metadata"], timeout)["items"]
-    return [{"name": f"{prefix}/{each['name']}", "creator": _creator(each)} for each in items]
+    return [
+        {"name": f"{prefix}/{each['name']}", "creator": _creator(each), **_edit(each)}
+        for each in items
+    ]
+
+
+def _edit(metadata: Any) -> dict[str, str]:
+    """Describe the last change of an object of kubeadm or `kubectl apply` by another tool, under the key "edit"."""
+    for each in metadata.get("managedFields") or () if _creator(metadata) else ():
+        fields = [
+            name[2:] for name in each.get("fieldsV1", ()) if name not in ("f:metadata", "f:status")
+        ]
+        if fields and not each.get("subresource") and each.get("manager") not in _USUAL:
+            return {
+                "edit": f"{each.get('manager')} changed its {', '.join(fields)} at {each.get('time')}"[
+                    :300
+                ]
+            }
+    return {}
 
 
 def _creator(metadata: Any) -> str:

@@ -5,19 +5,20 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Collect the errors on this host that may explain a failure. Only the events need an API server."""
+"""Collect the errors on this host that may explain a failure. Only the events and objects need an API server."""
 
 from __future__ import annotations
 
 import glob
 import os
+import re
 import threading
 import time
 from functools import partial
 from typing import Any, Callable, Dict, Iterable, Iterator
 
-from .._cluster import pods, static_pod
-from .._cluster.ask import ask, read
+from .._cluster import pods, static_pod, system_objects
+from .._cluster.ask import BARE, ask, read
 from .._cluster.observation import Host
 from .._host import failures
 from .._rollback import exits
@@ -25,8 +26,8 @@ from . import logs
 
 Record = Dict[str, Any]
 # The kinds of records, from the most to the least conclusive. UNREAD names a source that could not be read.
-DISK, EXIT, EVENT, ERROR, KERNEL, UNREAD = KINDS = (
-    "disk", "exit", "event", "error", "kernel", "unread",
+DISK, EXIT, EVENT, EDIT, FIREWALL, ERROR, KERNEL, UNREAD = KINDS = (
+    "disk", "exit", "event", "edit", "firewall", "error", "kernel", "unread",
 )  # fmt: skip
 _DEADLINE_SECONDS, _TIMEOUT_SECONDS, _WINDOW_SECONDS = 8.0, 5.0, 600
 _MAX_PER_SOURCE = 20
@@ -38,6 +39,10 @@ _FULL_BYTES, _FULL_SHARE = 2**29, 0.05
 _POD_LOGS = "/var/log/pods/kube-system_*/*/*.log"
 # The reasons of events that only repeat a pod's state.
 _DERIVED = ("BackOff", "NodeNotReady", "DNSConfigForming")
+_DROPPED = re.compile(
+    r"\[([1-9]\d*):\d+\] (-A (?!KUBE-|cali|CILIUM|FLANNEL|CNI-).* -j (?:DROP|REJECT).*)"
+    r"|(.*)counter packets ([1-9]\d*) bytes \d+ ((?:drop|reject).*)"
+)
 # kubeadm writes this file. Until then, the kubelet of a new host exits again and again, which is normal.
 _JOINED = "/var/lib/kubelet/config.yaml"
 
@@ -51,6 +56,8 @@ def collect(host: Host) -> list[Record]:
         "the containers": partial(_exited_containers, host),
         "the pod logs": partial(_pod_logs, now),
         "the events": partial(_events, host, now),
+        "the API objects": partial(_edits, host),
+        "the firewall": _firewall,
         "the kernel log": partial(_kernel, now),
     }
     found = {name: [_record(UNREAD, "", name, "no response in time")] for name in sources}
@@ -186,6 +193,39 @@ def _last_seen(event: Any) -> float:
         event.get("eventTime"),
     )
     return max(logs.seconds(str(each)) for each in times)
+
+
+def _edits(host: Host) -> Iterator[Record]:
+    found = (
+        system_objects.collect(host.api, _TIMEOUT_SECONDS)
+        if os.path.exists(host.api.kubeconfig)
+        else None
+    )
+    for each in found or ():
+        if each.get("edit"):
+            kind, _namespace, name = each["name"].split("/", 2)
+            yield _record(
+                EDIT, name.rpartition(":")[2], f"{kind.partition('.')[0]} {name}", each["edit"]
+            )
+
+
+def _firewall() -> Iterator[Record]:
+    """Yield the rules that have dropped packets, except those of Kubernetes and the network plugins."""
+    commands = (
+        ["iptables-save", "-c"],
+        ["ip6tables-save", "-c"],
+        ["nft", "list", "ruleset", "inet"],
+    )
+    for line in (
+        each.strip()
+        for argv in commands
+        for each in read([*BARE, *argv], _TIMEOUT_SECONDS).splitlines()
+    ):
+        if found := _DROPPED.fullmatch(line):
+            text = (
+                f"has dropped {found[1] or found[4]} packets: {found[2] or f'{found[3]}{found[5]}'}"
+            )
+            yield _record(FIREWALL, "firewall", "a firewall rule", text)
 
 
 def _kernel(now: float) -> Iterator[Record]:

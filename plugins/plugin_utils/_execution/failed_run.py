@@ -25,6 +25,7 @@ from typing import Any, NamedTuple
 
 from ansible.errors import AnsibleError
 from ansible.plugins.loader import action_loader
+from ansible_collections.k8n.cluster.plugins.module_utils._evidence.collect import FIREWALL
 
 from .._cluster_dir import up
 from .._evidence import masking, records, task
@@ -108,7 +109,7 @@ class FailedRun:
         error = "\n".join(failure.said(self._first._result))
         named = f"{failed.get_name()} {failed.get_path()} {error}"
         # Errors of running components are common during a deployment, so only those of a named one may be the cause.
-        likely = [each for each in found if each.is_conclusive or _mentions(named, each.component)]
+        likely = [each for each in found if each.is_conclusive or _mentions(named, each)]
         lines = [
             *records.lines(
                 [*dict.fromkeys((*likely, *(each for each in found if each.persists)))], _HEADING
@@ -156,9 +157,15 @@ def _runs_on_host(failed: Any) -> bool:
     return bool(getattr(action, "_requires_connection", True))
 
 
-def _mentions(text: str, component: str) -> bool:
-    name = re.escape(component.removeprefix("kube-"))
-    return bool(component and re.search(rf"(?<![a-z]){name}(?![a-z])", text, re.IGNORECASE))
+def _mentions(text: str, evidence: records.Evidence) -> bool:
+    """Return whether the text names the evidence's component, or a port of its firewall rule."""
+    ports = re.findall(r"\d+", "".join(re.findall(r"dports? ([\d,:{} ]+)", evidence.line)))
+    names = ports if evidence.kind == FIREWALL else [evidence.component.removeprefix("kube-")]
+    return any(
+        re.search(rf"(?<![a-z0-9]){re.escape(each)}(?![a-z0-9])", text, re.IGNORECASE)
+        for each in names
+        if each
+    )
 
 
 def _run_quietly(command: supervisor.Command) -> None:

@@ -12,7 +12,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
-from ansible_collections.k8n.cluster.plugins.module_utils._evidence.collect import DISK, EVENT, EXIT
+from ansible_collections.k8n.cluster.plugins.module_utils._evidence.collect import (
+    DISK,
+    EDIT,
+    EVENT,
+    EXIT,
+    FIREWALL,
+)
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     DIAGNOSE,
     Fix,
@@ -26,7 +32,7 @@ from .._evidence.records import Evidence, shortlist
 from .._text.words import some
 from .model import BLOCK, Report
 
-_MOST = 2
+_MOST, _DRIFT = 2, "host_changed"
 
 
 def add(report: Report, found: Sequence[Evidence]) -> list[Evidence]:
@@ -38,54 +44,64 @@ def add(report: Report, found: Sequence[Evidence]) -> list[Evidence]:
     is_open = False
     hosts = {place.name for place in report.hosts}
     for place in report.places:
-        host = place.name if place.name in hosts else ""
-        for number, problem in enumerate(place.judged.problems):
-            if problem["severity"] == BLOCK:
-                place.judged.problems[number], own = _explained(problem, host, found)
+        host, problems = place.name if place.name in hosts else "", place.judged.problems
+        drift = next((each["message"] for each in problems if each["id"] == _DRIFT), "")
+        for number, problem in enumerate(problems):
+            if problem["severity"] == BLOCK and problem["id"] != _DRIFT:
+                problems[number], own = _explained(problem, host, found, drift)
                 used.update(own)
                 is_open |= not any(each.is_conclusive for each in own)
+                # What was changed on a host often locates the cause that its log names. Mention it once.
+                drift = ""
     others = (each for each in found if each not in used)
     return [each for each in others if each.is_conclusive or (is_open and each.persists)]
 
 
 def _explained(
-    problem: Problem, host: str, found: Sequence[Evidence]
+    problem: Problem, host: str, found: Sequence[Evidence], drift: str
 ) -> tuple[Problem, list[Evidence]]:
     """Return the problem with its evidence, and that evidence. `host` is "" for a problem of the whole cluster."""
     fix = fix_of(problem)
-    named = " ".join([problem["message"], *(each["line"] for each in fix.commands)])
-    own = shortlist(_related(named, host, found), _MOST)
-    # One conclusive line is better than that line followed by its effects.
-    own = own[:1] if own and own[0].kind == EXIT else own
-    if not own:
-        return problem, []
+    own = shortlist(_related(problem["message"], fix, host, found), _MOST)
+    # One line is better than that line followed by its effects.
+    own = [
+        each for each in own if each is own[0] or (own[0].kind != EXIT and each.kind != own[0].kind)
+    ]
     quoted = (
-        f" Evidence from {'' if each.hosts == (host,) else f'{some(each.hosts)}, '}{each.source}: {each.line}"
+        f"Evidence from {'' if each.hosts == (host,) else f'{some(each.hosts)}, '}{each.source}: {each.line}."
         for each in own
-        if each.line[-80:] not in problem["message"].replace('\\"', '"')
+        if not _is_quoted(each.line, problem["message"])
     )
-    # Only a conclusive line makes it unnecessary to read the rest of the log.
-    is_enough = any(each.is_conclusive or each.component in named for each in own)
-    kept = [each for each in fix.commands if not (is_enough and each["purpose"] == DIAGNOSE)]
+    kept = [each for each in fix.commands if not (own and each["purpose"] == DIAGNOSE)]
     if kept and kept[0]["purpose"] == "Then":
         kept[0] = {**kept[0], "purpose": ""}
-    message = problem["message"] + "".join(quoted)
+    message = " ".join(filter(None, (problem["message"], *quoted, drift)))
     return problem_of(problem["id"], problem["severity"], message, Fix(fix.text, kept)), own
 
 
-def _related(named: str, host: str, found: Sequence[Evidence]) -> Iterable[Evidence]:
-    """Yield the evidence about the components in the text `named`, then the host's other conclusive evidence."""
-    here = [each for each in found if not host or host in each.hosts]
-    yield from (each for each in here if each.kind == DISK)
-    about = [each for each in here if each.kind != DISK and _is_named(each, named)]
-    # A failed unit comes first, because every pod on its host depends on it.
-    units = [each for each in here if each.kind == EXIT and each.component in exits.UNITS]
-    yield from dict.fromkeys(
+def _is_quoted(line: str, message: str) -> bool:
+    """Return whether the message has the end of the line, where an error names its cause."""
+    return re.sub(r' \w+="[^" ]*"$', "", line).rstrip('"')[-50:] in message.replace('\\"', '"')
+
+
+def _related(message: str, fix: Fix, host: str, found: Sequence[Evidence]) -> Iterable[Evidence]:
+    """Return the evidence about the components that a finding names, then the host's other conclusive evidence."""
+    named = " ".join([message, *(each["line"] for each in fix.commands)])
+    here = [each for each in found if not host or host in each.hosts or each.kind == EDIT]
+    conclusive = [each for each in here if each.is_conclusive]
+    # A finding that tells how to find its cause does not know it. Only then is weaker evidence of use.
+    candidates = here if any(each["purpose"] == DIAGNOSE for each in fix.commands) else conclusive
+    about = [
+        each for each in candidates if _is_named(each, fix.text if each.kind == FIREWALL else named)
+    ]
+    return dict.fromkeys(
         [
+            *(each for each in here if each.kind == DISK),
             *(each for each in about if each.kind == EXIT),
-            *units,
+            # Every pod on a host depends on its units.
+            *(each for each in here if each.kind == EXIT and each.component in exits.UNITS),
             *about,
-            *(each for each in here if each.kind in (EXIT, EVENT)),
+            *conclusive,
         ]
     )
 

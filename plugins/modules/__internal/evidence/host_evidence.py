@@ -12,8 +12,8 @@ version_added: 0.5.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Reads the failed units, the logs and events of the pods in C(kube-system), the kernel log and the disks, for at most
-    eight seconds. Only the events need an API server. This module must run as root.
+  - Reads the failed units, the logs and events of the pods in C(kube-system), edited system objects, firewall
+    counters, the kernel log and the disks, for at most eight seconds. It needs root, but no API server.
   - The action plugin supplies Kubespray's directories, validates the result and masks the secrets in it.
 extends_documentation_fragment:
   - k8n.cluster.attributes

@@ -57,7 +57,7 @@ def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     """Yield (host, finding) for components that were started before their configuration last changed."""
     for host in cluster.hosts:
         if errors := rejected(cluster, host):
-            name, error = next(iter(errors.items()))
+            name, error = min(errors.items())
             message = (
                 f"{name} runs with its old configuration, and rejects the current one, so a restart or reboot would "
                 f"stop it: {printable(masked(logs.plain(error)))}"

@@ -93,6 +93,7 @@ def step(drifted: Mapping[str, Sequence[Difference]]) -> Step | None:
         effects.append(
             f"This step may not repair the following drift, which then becomes the new baseline: {some(others)}."
         )
+    # pylint: disable-next=redundant-keyword-arg  # pylint misses the inherited fields.
     return Repair(
         tuple(dict(repaired)), "cluster", variables, {}, tuple(effects), phases=tuple(phases)
     )

@@ -40,6 +40,7 @@ class Rollback(Step):
             "The saved files and objects are restored without Kubespray, and their components restart. Later edits "
             "of those files are overwritten. Any other change needs another plan afterwards.",
         )
+        # pylint: disable-next=redundant-keyword-arg  # pylint misses the inherited fields.
         return cls(
             tuple(change.touched),
             child.ROLLBACK.removeprefix("k8n.cluster."),

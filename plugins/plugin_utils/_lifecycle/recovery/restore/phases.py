@@ -78,6 +78,7 @@ class Phase(Step):
 
 
 def _phase(name: str, title: str, runs: Iterable[Command]) -> Phase:
+    # pylint: disable-next=redundant-keyword-arg  # pylint misses the inherited fields.
     return Phase((), "restore", name=name, description=title, runs=[*runs])
 
 

@@ -45,6 +45,7 @@ class Reinstall(Step):
         if upgrading:
             work = work.during_upgrade(upgrading)
         is_core = not {*lost}.isdisjoint(found.core)
+        # pylint: disable-next=redundant-keyword-arg  # pylint misses the inherited fields.
         return cls(
             tuple(lost),
             "cluster",
