@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Print the evidence of a failed run. Ansible loads this with any playbook of the directory above."""
+"""Print the evidence and the cause of a failed run. Ansible loads this with any playbook of the directory above."""
 
 from __future__ import annotations
 
@@ -10,8 +10,13 @@ from typing import Any
 
 from ansible import constants as C
 from ansible.plugins.callback import CallbackBase
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import fix_options
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.failed_run import FailedRun
-from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import journal
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import (
+    ending,
+    journal,
+    last_screen,
+)
 
 
 class CallbackModule(CallbackBase):
@@ -27,6 +32,7 @@ class CallbackModule(CallbackBase):
         # The progress callback does the same by itself, before it prints its summary.
         self.disabled = C.DEFAULT_STDOUT_CALLBACK == "k8n.cluster.progress"
         self._run = FailedRun()
+        self._noted = ""
 
     def set_play_context(self, play_context: Any) -> None:
         self._run.play_started(play_context)
@@ -36,12 +42,20 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         self._run.failed(result, ignore_errors)
+        if not ignore_errors:
+            self._noted = self._noted or journal.take_cause()
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        text = self._run.explain().text
-        if not text and stats.failures and (of_child := journal.evidence()):
-            text = f"ERRORS ON THE HOSTS when the step failed\n{of_child}"
-        if text.strip():
+        if not stats.failures:
+            return
+        explanation = self._run.explain()
+        # A refusal of this run has just been printed. One of a child run is followed by the parent's output.
+        cause = self._run.cause(explanation) or journal.cause_of_child()
+        is_child = journal.pass_cause(cause or self._noted)
+        # up ends with a summary of its own.
+        is_last = not is_child and not ending.is_postponed(journal.own())
+        section = last_screen.cause(fix_options.added(cause), last_screen.ROWS) if is_last else []
+        if text := "\n".join([explanation.text, *section]).strip("\n"):
             # The output of another callback may be meant for a program.
             is_for_people = C.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default")
-            self._display.display(text.lstrip("\n"), stderr=not is_for_people)
+            self._display.display(text, stderr=not is_for_people)

@@ -281,7 +281,7 @@ class CallbackModule(CallbackBase):
         if explanation.text.strip():
             self._say(explanation.text)
             self._log.write(explanation.text)
-        self._run.add_evidence(explanation.cause)
+        self._run.add_evidence(explanation.evidence)
         atexit.unregister(self._broken_off)
         self._write("v2_playbook_on_stats", stats)
         self._close(stats)

@@ -30,7 +30,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._evidence.collect impo
 from .._cluster_dir import up
 from .._evidence import masking, records, task
 from .._lifecycle.rollback import child
-from .._progress import failure, journal, quiet
+from .._progress import failure, quiet
 from .._progress.command import INHERITED
 from .._progress.report import has_rescue
 from .._text.outside import printable
@@ -57,10 +57,10 @@ _HEADING = "ERRORS ON THE HOSTS, most conclusive first"
 
 
 class Explanation(NamedTuple):
-    """`text` is the whole section. `cause` has the lines that belong on the last screen."""
+    """`text` is the whole section. `evidence` has the lines that belong on the last screen."""
 
     text: str = ""
-    cause: str = ""
+    evidence: str = ""
 
 
 class FailedRun:
@@ -89,6 +89,19 @@ class FailedRun:
             return
         self._first = self._first or result
         self._hosts += [str(result._task_fields.get("delegate_to") or ""), result._host.name]
+
+    def cause(self, explanation: Explanation) -> str:
+        """Describe the first failure of a task on a host for the last screen, or return ""."""
+        if self._first is None:
+            return ""
+        failed = self._first._task
+        found = failure.Failure(
+            self._first._host.name,
+            printable(failed.get_name()),
+            failed.get_path() or "",
+            failure.said(self._first._result),
+        )
+        return failure.with_evidence(failure.cause("FAILED", found), explanation.evidence)
 
     def explain(self) -> Explanation:
         """Read the hosts, and return the explanation. It is empty if no such task has failed."""
@@ -126,9 +139,7 @@ class FailedRun:
         if why := [*task.described(failed, host, quoted, host.name in self._gathered)]:
             lines = ["ABOUT THE FAILED TASK", *(f"  {mask(line)}" for line in why), *lines]
         cause = (f"> {each}" for each in records.shortlist(likely, 2))
-        explanation = Explanation("\n".join(["", *lines]), "\n".join(cause))
-        journal.note_evidence(explanation.cause)
-        return explanation
+        return Explanation("\n".join(["", *lines]), "\n".join(cause))
 
     def _read(self, failed: Any, hosts: list[str]) -> Mapping[str, Any]:
         """Return the records of each host that responds in time."""

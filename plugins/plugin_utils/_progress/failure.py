@@ -149,6 +149,12 @@ def cause(kind: str, failure: Failure) -> str:
     return "\n".join([full(kind, failure)[0], *(explained or quoted)])
 
 
+def with_evidence(text: str, evidence: str) -> str:
+    """Add the hosts' errors to a result of cause(), below the line that names the failed task."""
+    lines = text.splitlines()
+    return "\n".join([*lines[:1], *evidence.splitlines(), *lines[1:]])
+
+
 def same(kind: str, failure: Failure) -> str:
     """Return the one-line report for another host that failed in the same way."""
     item = f" (item: {failure.item})" if failure.item else ""

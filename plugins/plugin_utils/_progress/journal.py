@@ -97,17 +97,18 @@ def note_cause(text: str) -> None:
         )
 
 
-def note_evidence(text: str) -> None:
-    """Pass the evidence of this run's failure to the parent run, which prints more before it ends."""
+def pass_cause(text: str) -> bool:
+    """Pass the cause of this run's failure to the parent run, which ends later. Return False if there is none."""
     if _parent:
         with suppress(OSError):
-            _parent.with_suffix(".evidence").write_text(text, encoding="utf-8", errors="replace")
+            _parent.with_suffix(".child").write_text(text, encoding="utf-8", errors="replace")
+    return bool(_parent)
 
 
-def evidence() -> str:
-    """Return the evidence of the last child run that failed, or ""."""
+def cause_of_child() -> str:
+    """Return the cause that the last failed child run has passed, or ""."""
     try:
-        return own().with_suffix(".evidence").read_text(encoding="utf-8")
+        return own().with_suffix(".child").read_text(encoding="utf-8")
     except OSError:
         return ""
 

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from .._text.lines import printable, short
-from . import journal, line, notice, quiet, resume, summary, timings
+from . import failure, journal, line, notice, quiet, resume, summary, timings
 from .command import GENERATED
 from .count import Count, chosen, tasks_of
 from .family import Family
@@ -278,11 +278,8 @@ class Run:
             self.state.cause = noted or self._report.cause
             self.state.is_explained |= bool(noted)
 
-    def add_evidence(self, lines: str) -> None:
-        """Put the hosts' errors into the summary's cause, below the line that names the failed task."""
-        if lines:
-            head, *rest = self.state.cause.splitlines() or [""]
-            self.state.cause = "\n".join([head, lines, *rest])
+    def add_evidence(self, evidence: str) -> None:
+        self.state.cause = failure.with_evidence(self.state.cause, evidence)
 
     def retried(self, result: Any, host: str) -> None:
         """Show in the status line that a task is being retried on a host."""

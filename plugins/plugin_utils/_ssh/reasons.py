@@ -54,7 +54,9 @@ _START = "systemctl enable --now ssh || systemctl enable --now sshd"
 _ONE_KEY = [on_control_node("ssh-add -D && ssh-add FILE", purpose=_KEY)]
 _CHMOD = [on_control_node("chmod 600 FILE", purpose=_FILE)]
 _KEY_READABLE = Fix(
-    "ssh ignores a private key that others can read. Restrict its permissions.", _CHMOD
+    "ssh ignores a private key that others can read. Restrict its permissions. Under WSL, first move it from /mnt to "
+    "~/.ssh.",
+    _CHMOD,
 )
 # The number of output lines to show if no known cause matches.
 _LINES = 4

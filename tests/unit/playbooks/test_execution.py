@@ -188,6 +188,14 @@ def assert_one_log_and_summary(site, output, summary):
     assert done == sorted(done)
 
 
+def test_default_callback_ends_with_the_cause_of_a_failed_step_and_prints_the_stop_once(site):
+    refusal = {"k8n.cluster.fail_with_fix": {"msg": "disk full", "commands": ["df"]}}
+    site.plan(refusal)
+    output = site.run("wrapper.yml", code=2)
+    assert output.count("STOPPED") == 1
+    assert "disk full" in output.rpartition("PLAY RECAP")[2].partition("\nCAUSE\n")[2]
+
+
 def test_failed_apply_step_stops_the_playbook_and_releases_the_cluster_lock(site):
     site.plan(NAMED, {"fail": {"msg": "disk full"}}, steps=2)
     output = site.run("wrapper.yml", code=2, ANSIBLE_STDOUT_CALLBACK="k8n.cluster.progress")

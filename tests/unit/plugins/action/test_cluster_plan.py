@@ -321,6 +321,11 @@ def test_plan_is_refused_with_recovery_advice_if_the_control_plane_host_is_down(
         assert f"REFUSED: {lost} is down or cannot be inspected." in found.stdout
         assert "Do not run Kubespray's recover_control_plane.yml" in " ".join(found.stdout.split())
 
+    with operation.holding(directory):
+        waiting = run(directory, "plan.yml").stdout
+    assert "REFUSED: Another run is changing this cluster." in waiting
+    assert "ansible-playbook" not in waiting
+
 
 def drifted(folder: Path) -> None:
     """Simulate a manual edit of maxPods on every host."""
