@@ -111,7 +111,8 @@ VERBOSE = (
             VIA + 'Load key "/root/k": bad permissions\r\nroot@n1: Permission denied (publickey).',
             'Load key "/root/k": bad permissions',
             Fix(
-                "ssh ignores a private key that others can read. Restrict its permissions.",
+                "ssh ignores a private key that others can read. Restrict its permissions. Under WSL, first move it "
+                "from /mnt to ~/.ssh.",
                 [
                     on_control_node(
                         "chmod 600 FILE", purpose="With FILE replaced by the path in the message"
