@@ -4,6 +4,7 @@
 
 """examples/repository with the built and installed collection, on blank hosts. tests/e2e deploys a cluster with it."""
 
+import json
 import sys
 
 import pytest
@@ -49,6 +50,18 @@ def test_option_for_the_web_servers_runs_only_their_play(example, option):
     assert "Acquire the lock" not in _example.site(example, option, "web")
     motd = _guests.podman("exec", "k8n-example-web1", "cat", "/etc/motd")
     assert motd == "web1 is managed by Ansible."
+
+
+def test_failed_installation_ends_with_its_cause(example):
+    _guests.podman(
+        "exec", "k8n-example-node-10-98-1-11", "sh", "-c", "echo debian x > /etc/apt/sources.list"
+    )
+    levels = {"k8n_checks": dict.fromkeys(("download_unreachable", "registry_unreachable"), "off")}
+    done = _example.run(example, *_example.SITE, "-e", json.dumps(levels))
+    assert done.returncode == 2
+    assert "apt_unusable on node-10-98-1-11" in done.stdout.rpartition("PLAY RECAP")[2], (
+        done.stdout[-5000:]
+    )
 
 
 def test_molecule_scenario_passes(example):

@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 # Like the real Kubespray, these tasks create the group k8s_cluster if the inventory lacks it.
@@ -127,14 +128,16 @@ def test_host_facts_cannot_select_the_audited_playbook(hostile: Site) -> None:
 @pytest.mark.parametrize(
     ("playbook", "said"),
     [
-        ("plan", "Cannot create a plan: no API server returned the node list."),
-        # apply refuses --limit and plan does not, so the message shows which of the two really ran.
-        ("apply", "A plan covers the whole cluster. Remove --limit."),
+        # Only plan looks for another run, because apply has the lock. So the message shows which of the two ran.
+        ("plan", "Another run is changing this cluster."),
+        ("apply", "Cannot create a plan: no API server returned the node list."),
     ],
 )
 def test_host_facts_cannot_turn_plan_into_apply(hostile: Site, playbook: str, said: str) -> None:
     arguments = ("--limit", "all,localhost", "--start-at-task", "Read the current cluster state")
-    assert said in hostile.play(f"k8n.cluster.{playbook}", *arguments)[1]
+    (hostile.folder / ".k8n").mkdir(exist_ok=True)
+    with operation.holding(hostile.folder):
+        assert said in hostile.play(f"k8n.cluster.{playbook}", *arguments)[1]
 
 
 def test_host_facts_cannot_change_the_inventory_directory(hostile: Site) -> None:

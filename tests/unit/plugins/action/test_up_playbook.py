@@ -253,7 +253,7 @@ def test_upstream_dns_servers_is_written_only_for_a_new_cluster_that_does_not_se
     written = [
         yaml.safe_load(path.read_text()) for path in tmp_path.glob("cluster/group_vars/all/*dns*")
     ]
-    assert "To resume" in after_the_recap(output)
+    assert "To retry" in after_the_recap(output)
     assert written == [{"upstream_dns_servers": ["192.0.2.53"]}] * is_written
 
 
