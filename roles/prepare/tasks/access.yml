@@ -26,7 +26,7 @@
       when: prepare_hostname | bool
 
     - name: Configure sudo
-      ansible.builtin.import_tasks: sudo.yml
+      ansible.builtin.include_tasks: sudo.yml
       when:
         - prepare_sudo | bool
         - __prepare_host.login_uid != '0'

@@ -38,8 +38,7 @@
       ansible.builtin.import_tasks: refuse.yml
 
     - name: Set up Python, the hostname and sudo
-      ansible.builtin.include_tasks:
-        file: "{{ _prepare_file if _prepare_via == 'become' else 'via_' ~ _prepare_via ~ '.yml' }}"
+      ansible.builtin.include_tasks: "via_{{ _prepare_via }}.yml"
       vars:
         _prepare_file: access.yml
         _prepare_via: "{{ _prepare_route }}"
@@ -53,8 +52,7 @@
     # Normally sudo works by now, so use become. In check mode it was not really granted, so keep using the earlier way
     # of becoming root (_prepare_route).
     - name: Configure /etc/hosts, time sync, sshd and the firewall
-      ansible.builtin.include_tasks:
-        file: "{{ _prepare_file if _prepare_via == 'become' else 'via_' ~ _prepare_via ~ '.yml' }}"
+      ansible.builtin.include_tasks: "via_{{ _prepare_via }}.yml"
       when: __prepare_host.python | length > 0 or not ansible_check_mode
       vars:
         _prepare_file: settings.yml
