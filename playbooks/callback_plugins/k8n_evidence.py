@@ -57,5 +57,4 @@ class CallbackModule(CallbackBase):
         section = last_screen.cause(fix_options.added(cause), last_screen.ROWS) if is_last else []
         if text := "\n".join([explanation.text, *section]).strip("\n"):
             # The output of another callback may be meant for a program.
-            is_for_people = C.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default")
-            self._display.display(text, stderr=not is_for_people)
+            self._display.display(text, stderr=not ending.has_default_callback())

@@ -30,7 +30,7 @@ from ._ansible import without_facts
 from ._checks.host import measured
 from ._checks.outcome import for_display, outcome, pasteable
 from ._controller_action import say
-from ._progress import journal
+from ._progress import ending, journal
 from ._progress.report import has_rescue
 from ._ssh import latency as _latency
 from ._ssh.become import Secret, knows_wrapped_prompt, sudo_settings
@@ -127,7 +127,7 @@ class CheckAction(ActionBase):
     def _is_only_displayed(self) -> bool:
         """Return whether the result goes only to the default callback's screen, and no later task can read it."""
         return not (self._task.register or has_rescue(self._task) or self._display.verbosity) and (
-            C.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default")
+            ending.has_default_callback()
             and "start_at_task" in context.CLIARGS  # Not an ad hoc command.
         )
 

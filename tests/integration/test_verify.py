@@ -128,7 +128,8 @@ def answers() -> dict[str, object]:
             ("validatingwebhookconfigurations", "mutatingwebhookconfigurations"), nothing
         ),
         "apiservices": nothing,
-        "configmaps": nothing,
+        **dict.fromkeys(("configmaps", "services", "serviceaccounts"), nothing),
+        **dict.fromkeys(("roles", "rolebindings", "clusterroles", "clusterrolebindings"), nothing),
         "readyz": "ok",
         "deployments": {"metadata": {}, "items": [dns]},
         "version": {"gitVersion": "v1.35.4"},
@@ -261,7 +262,8 @@ def test_etcd_member_that_never_started_is_reported_although_kubesprays_health_c
     }
     assert re.fullmatch(
         r"This host is in the group etcd, but it is a registered member that has never started \(etcd\.service is "
-        r"(activating|failed)\)\. 2 of 3 members respond, quorum is 2: one more failure loses quorum\.",
+        r"(activating|failed)\)\. 2 of 3 members respond, quorum is 2: one more failure loses quorum\. "
+        r"Evidence from etcd\.service exited with status 1: .*/dev/null/etcd.*",
         found["ver3"]["etcd_member_missing"],
     )
     assert said(cluster, "unknown")["ver3"] == {
@@ -287,7 +289,7 @@ def test_healthy_cluster_has_no_findings(whole: Members, cluster: Path) -> None:
         place: [name for name, why in checks.items() if why != off]
         for place, checks in said(cluster, "skipped").items()
     } == {
-        "(cluster)": ["snapshot_outdated"],
+        "(cluster)": ["system_object_missing", "snapshot_outdated"],
         **{host: ["image_registry_silent", "host_changed"] for host in HOSTS},
     }
     # All other checks passed; the five control plane checks run only on ver1.

@@ -5,9 +5,6 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-# Note that this file is private to the k8n.cluster collection.
-# Do not use it from other collections or standalone plugins/modules!
-
 """Choose kube_proxy_mode for a new cluster. Kubespray defaults to ipvs, which Kubernetes 1.35 deprecates.
 
 The choice is written to a file with the lowest precedence, so that every setting of the user overrides it. Kubespray's

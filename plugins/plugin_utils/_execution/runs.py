@@ -29,7 +29,7 @@ from .._inventory import deployed
 from .._lifecycle import model, run
 from .._lifecycle.context import Runners
 from .._lifecycle.playbooks import SNAPSHOT
-from .._progress import journal
+from .._progress import ending, journal
 from .._progress.command import INHERITED, STEP, TYPED
 from .._text.lines import clip
 from . import attempt, fix_options, streams
@@ -48,9 +48,7 @@ def announce(text: str) -> None:
 
 def stopped(text: str) -> str:
     """Return the message of a task that has announced `text`. The default callback would print it a second time."""
-    is_repeated = (
-        C.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default") and streams.is_direct()
-    )
+    is_repeated = ending.has_default_callback() and streams.is_direct()
     return "A step has failed. Its cause and the next command are above." if is_repeated else text
 
 

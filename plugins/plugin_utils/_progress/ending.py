@@ -39,13 +39,17 @@ _UNEXPLAINED = "unexplained"
 _MAIN_PID = None if multiprocessing.parent_process() else os.getpid()
 
 
+def has_default_callback() -> bool:
+    return C.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default")
+
+
 def postpone() -> None:
     """Make this run collect its closing lines, and print them after Ansible's recap.
 
     This applies only with the default stdout callback: another one may print no recap, or its output may be parsed by a
     program.
     """
-    if _MAIN_PID and C.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default"):
+    if _MAIN_PID and has_default_callback():
         _write(journal.own(), [("\nup did not finish.", _UNEXPLAINED)])
 
 

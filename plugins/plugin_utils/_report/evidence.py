@@ -73,7 +73,7 @@ def _explained(
         if not _is_quoted(each.line, problem["message"])
     )
     kept = [each for each in fix.commands if not (own and each["purpose"] == DIAGNOSE)]
-    if kept and kept[0]["purpose"] == "Then":
+    if kept and kept[0] != fix.commands[0] and kept[0]["purpose"] == "Then":
         kept[0] = {**kept[0], "purpose": ""}
     message = " ".join(filter(None, (problem["message"], *quoted, drift)))
     return problem_of(problem["id"], problem["severity"], message, Fix(fix.text, kept)), own
