@@ -10,9 +10,7 @@ import os
 import socket
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._host import owned, ports, remains
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import remains as evaluator
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host, Skipped
+from ansible_collections.k8n.cluster.plugins.module_utils._host import owned, ports
 
 
 def write(root, files):
@@ -69,16 +67,3 @@ def test_listener_named_etcd_is_marked_only_with_proof(tmp_path, files, expected
         wanted = {"protocol": "tcp", "port": server.getsockname()[1]}
         (taken,) = ports.collect({"ports": [wanted]}, tmp_path)["taken"]
     assert (taken["process"], taken.get("own")) == ("etcd", expected)
-
-
-def test_running_etcd_counts_as_kubesprays_only_with_its_environment_file(tmp_path):
-    def judged():
-        found = {**remains.collect({}, tmp_path), "units": ["etcd.service"], "root": True}
-        return next(iter(evaluator.judge(found, Host("n1", frozenset()))))
-
-    write(tmp_path, {"var/lib/etcd/member/wal": ""})
-    assert judged()["message"].startswith(
-        "This host runs etcd.service, which Kubespray did not install"
-    )
-    write(tmp_path, {"etc/etcd.env": ""})
-    assert isinstance(judged(), Skipped)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._host import remains as collector
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     Fix,
     block,
@@ -205,3 +206,17 @@ def test_container_runtime_that_kubespray_would_replace_warns():
             "Cannot determine which container runtime Kubespray will install.",
         )
     ]
+
+
+def test_running_etcd_counts_as_kubesprays_only_with_its_environment_file(tmp_path):
+    def first_finding():
+        found = {**collector.collect({}, tmp_path), "units": ["etcd.service"], "root": True}
+        return next(iter(remains.judge(found, Host("n1", frozenset()))))
+
+    (tmp_path / "var/lib/etcd/member/wal").mkdir(parents=True)
+    assert first_finding()["message"].startswith(
+        "This host runs etcd.service, which Kubespray did not install"
+    )
+    (tmp_path / "etc").mkdir()
+    (tmp_path / "etc/etcd.env").touch()
+    assert isinstance(first_finding(), Skipped)
