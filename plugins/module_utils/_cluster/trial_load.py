@@ -18,9 +18,10 @@ from .loaded import Component
 
 # The kubelet has no option that only validates. With this invalid value, it exits right after its validation.
 _ALWAYS_INVALID = "--healthz-port=-1"
-_OF_KUBELET = re.compile(
-    r"failed to load kubelet config|feature gate|invalid configuration: (?!healthzPort)"
+_OWN_ERROR = re.compile(
+    r"invalid configuration: healthzPort \(--healthz-port\) -1 .*?inclusive(, )?"
 )
+_OF_KUBELET = re.compile(r"failed to load kubelet config|feature gate|invalid configuration: ")
 _MAX_ERROR = 1000
 
 
@@ -33,4 +34,5 @@ def error(component: Component, timeout: float) -> str:
         return ""
     done = run({"kind": "command", "argv": [*argv, *more]}, timeout)
     line = static_pod.most_relevant(done["stderr"].splitlines()) if done["rc"] == 1 else ""
+    line = _OWN_ERROR.sub("", line)
     return line[:_MAX_ERROR] if component.name != "kubelet" or _OF_KUBELET.search(line) else ""
