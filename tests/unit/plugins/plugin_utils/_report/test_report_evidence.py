@@ -63,3 +63,10 @@ def test_a_firewall_rule_is_evidence_only_if_the_fix_suspects_the_firewall():
 def test_the_hosts_drift_follows_the_evidence():
     drift = warn("host_changed", "config.toml has changed.", "Revert it.")
     assert added([DOWN, drift])[0]["message"] == "It exits. config.toml has changed."
+
+
+def test_a_command_that_follows_a_manual_step_keeps_its_heading():
+    manual = block(
+        "mount_noexec", "It is noexec.", "Edit /etc/fstab.", [restart("kubelet", "Then")]
+    )
+    assert added([manual])[0] == manual
