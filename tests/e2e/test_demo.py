@@ -68,10 +68,10 @@ def test_demo_output_ends_with_the_node_list_and_the_path_of_a_mode_0600_kubecon
 def test_example_repository_reports_no_change_on_this_cluster(cluster, tmp_path):
     example = _example.install(tmp_path)
     inventory = example / "inventory"
-    for name in ("group_vars", "credentials", ".k8n"):
-        shutil.copytree(demo.WORK / name, inventory / name, dirs_exist_ok=True)
+    shutil.copytree(demo.WORK / "group_vars", inventory / "group_vars", dirs_exist_ok=True)
     shutil.copy(demo.WORK / "cluster.k8n.yml", inventory)
     (inventory / "group_vars/k8s_cluster/settings.yml").unlink()
+    _example.succeeds(example, *ADOPT, "--vault-password-file", "vault-password")
     output = _example.site(example, "--limit", "k8s_cluster")
     assert "RESULT: no_changes" in output
     assert _example.recap(output) == dict.fromkeys(cluster.hosts, 0)
