@@ -10,6 +10,7 @@
   hosts: "{{ _k8n_evidence.hosts | default('all:!all', true) }}"
   gather_facts: false
   become: true
+  # The parent run names the hosts that could not be read.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear

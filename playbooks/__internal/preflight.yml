@@ -1,13 +1,13 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Inspect every host, even if others fail. An unreachable host becomes a row in the report.
 - name: Preflight
   hosts: >-
     {{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr')
        if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: false
+  # Inspect every host, even if others fail. An unreachable host becomes a row in the report.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear

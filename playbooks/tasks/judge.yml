@@ -39,6 +39,7 @@
   when:
     - inventory_hostname in __k8n_cluster.to_read
     - __k8n_cluster_probe.clock is defined
+  # The findings are reported even without their evidence.
   ignore_errors: true
   ignore_unreachable: true
   timeout: 20

@@ -12,6 +12,7 @@
   register: __k8n_drain
   check_mode: false
   changed_when: false
+  # A later task evaluates the result.
   failed_when: false
 
 - name: Refuse a drain that would fail

@@ -49,6 +49,7 @@ def install(folder: Path) -> Path:
     source, directory = folder / "source", folder / "repository"
     source.mkdir()
     tracked = "git ls-files -co --exclude-standard . :!tests | tar -c --ignore-failed-read -T -"
+    # A shell runs the pipeline. Its only variable is a temporary directory of the test.
     subprocess.run(f"{tracked} | tar -x -C {source}", shell=True, cwd=ROOT, check=True)
     succeeds(source, "ansible-galaxy", "collection", "build", "--output-path", folder)
     (archive,) = folder.glob("k8n-cluster-*.tar.gz")
