@@ -53,6 +53,7 @@ STAGES = [
     Stage(recovery.deleted_key),
     Stage(recovery.damaged_database),
     Stage(recovery.restore_in_place),
+    Stage(recovery.directory_of_the_last_release),
     Stage(recovery.snapshot_of_the_last_release),
     Stage(recovery.etcd_ca_replaced_by_kubespray),
     Stage(recovery.no_snapshot),

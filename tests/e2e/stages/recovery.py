@@ -13,11 +13,12 @@ import uuid
 from contextlib import contextmanager
 
 import _lab
-from _cluster import DEPLOY, KUBESPRAY, SNAPSHOT, VERIFY, assert_etcd_healthy, well
+from _cluster import DEPLOY, KUBESPRAY, PLAN, SNAPSHOT, VERIFY, assert_etcd_healthy, well
 from _default import FIRST, HARDENED, OFFLINE, SECOND, THIRD
 from _drill import accept_host_keys, carry_out, follow_advice
 from _fixes import printed
 from _hardened import assert_hardened
+from _invariants import verify
 from _kubernetes import (
     apply,
     assert_ready,
@@ -30,6 +31,8 @@ from _kubernetes import (
 )
 
 CAS = "sha256sum /etc/ssl/etcd/ssl/ca.pem /etc/ssl/etcd/ssl/ca-key.pem /etc/kubernetes/ssl/ca.crt"
+# The version and commit of the previous release.
+LAST_RELEASE = ("0.4.0", "5d82df18")
 PROCESSES = "systemctl show -p MainPID etcd kubelet containerd"
 
 
@@ -139,7 +142,29 @@ def restore_in_place(cluster):
 
 
 def snapshot_of_the_last_release(cluster):
-    _restore_snapshot_of(cluster, "0.4.0", "5d82df18")
+    _restore_snapshot_of(cluster, *LAST_RELEASE)
+
+
+def directory_of_the_last_release(cluster):
+    """State files that the last release wrote show neither drift nor a pending change."""
+    for name in ("deployed", "hosts", "settings"):
+        (cluster.directory / f".k8n/{name}.json").unlink()
+    _run_release(cluster, *LAST_RELEASE, "ansible-playbook k8n.cluster.adopt -b")
+    ran, findings = verify(cluster)
+    well(ran)
+    assert "host_changed" not in findings
+    well(cluster.run(*PLAN))
+    assert not cluster.state_file("plan.json")["steps"]
+
+
+def _run_release(cluster, release, commit, command):
+    """Run a playbook of an earlier release of this collection in the cluster directory."""
+    cluster.unpack(
+        ["git", "archive", commit, ":!tests"], f"{release}/ansible_collections/k8n/cluster"
+    )
+    ran = cluster.paste(f"ANSIBLE_COLLECTIONS_PATH=~/{release} {command} -K")
+    well(ran)
+    assert any(f"/{release}/" in each.place for each in ran.results)
 
 
 def _restore_snapshot_of(cluster, release, commit):
@@ -149,13 +174,8 @@ def _restore_snapshot_of(cluster, release, commit):
     """
     apply(cluster, web(cluster.image))
     assert_rolled_out(cluster, "daemonset/web")
-    cluster.unpack(
-        ["git", "archive", commit, ":!tests"], f"{release}/ansible_collections/k8n/cluster"
-    )
     kubectl(cluster, "create secret generic before-the-snapshot")
-    ran = cluster.paste(f"ANSIBLE_COLLECTIONS_PATH=~/{release} {' '.join(SNAPSHOT)} -K")
-    well(ran)
-    assert any(f"/{release}/" in each.place for each in ran.results)
+    _run_release(cluster, release, commit, " ".join(SNAPSHOT))
     kubectl(cluster, "delete secret before-the-snapshot")
     kubectl(cluster, "create configmap after-the-snapshot")
     power_loss(cluster, [THIRD])

@@ -2,9 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test a cluster directory that release 0.3.0 of this collection wrote after upgrading eight hosts.
+"""Test cluster directories that earlier releases of this collection wrote.
 
-The sample's subdirectory state/ stands for .k8n.
+That of 0.3.0 is from an upgrade of eight hosts, that of 0.4.0 from a changed setting. A sample's subdirectory
+state/ stands for .k8n.
 """
 
 from __future__ import annotations
@@ -17,40 +18,47 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots import coverage
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import recorded
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import run
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, result, run
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
-RELEASED = Path(__file__).with_name("directory-0.3.0")
+# Maps each state file to a function that loads it, and returns the text that would be saved again.
+RELOAD = {
+    "deployed.json": lambda path: deployed.STATE.read(path).text(),
+    "hosts.json": lambda path: drift.STATE.dumps({"hosts": drift.STATE.read(path)}),
+    "plan.json": lambda path: model.STATE.read(path).text(),
+    "plan-result.json": lambda path: result.STATE.dumps(result.STATE.read(path)),
+    "settings.json": lambda path: recorded.STATE.dumps(recorded.STATE.read(path)._asdict()),
+    "snapshot.json": lambda path: coverage.STATE.dumps(coverage.STATE.read(path)._asdict()),
+    "steps.json": lambda path: run.TIMES.dumps({"seconds": run.TIMES.read(path)}),
+}
 
 
-@pytest.fixture
-def directory(tmp_path):
-    shutil.copytree(RELEASED, tmp_path / "prod", ignore=shutil.ignore_patterns("*.license"))
+@pytest.fixture(params=["0.3.0", "0.4.0"])
+def directory(request, tmp_path):
+    sample = Path(__file__).with_name(f"directory-{request.param}")
+    shutil.copytree(sample, tmp_path / "prod", ignore=shutil.ignore_patterns("*.license"))
     (tmp_path / "prod/state").rename(tmp_path / "prod/.k8n")
     return tmp_path / "prod"
 
 
-def stored(name):
-    return (RELEASED / f"state/{name}.json").read_text()
+def test_state_files_load_without_data_loss(directory):
+    stored = {path.name: path.read_text() for path in directory.glob(".k8n/*.json")}
+    assert len(stored) >= 4
+    assert {name: RELOAD[name](directory) for name in stored} == stored
 
 
-def test_state_files_written_by_release_0_3_0_load_without_data_loss(directory):
-    assert deployed.STATE.read(directory).text() == stored("deployed")
-    assert drift.STATE.dumps({"hosts": drift.STATE.read(directory)}) == stored("hosts")
-    assert recorded.STATE.dumps(recorded.STATE.read(directory)._asdict()) == stored("settings")
-    assert run.TIMES.read(directory) == json.loads(stored("steps"))["seconds"]
-
-
-def test_inventory_of_release_0_3_0_still_yields_the_deployed_hosts_in_the_same_order(
-    directory, tmp_path
-):
+def test_inventory_still_yields_the_deployed_hosts_in_the_same_order(directory, tmp_path):
     ran = subprocess.run(
         [sys.executable, "-m", "ansible", "inventory", "-i", "cluster.k8n.yml", "--list"],
         cwd=directory, env=isolated_ansible.environment(tmp_path), capture_output=True, text=True, check=True,
     )  # fmt: skip
-    groups, record = json.loads(ran.stdout), json.loads(stored("deployed"))
+    groups, record = (
+        json.loads(ran.stdout),
+        json.loads((directory / ".k8n/deployed.json").read_text()),
+    )
     for group, key in (
         ("kube_control_plane", "control_plane"),
         ("etcd", "etcd"),
