@@ -355,6 +355,19 @@ def test_prompts_and_ctrl_c_work_on_a_terminal(folder: Path) -> None:
     )
 
 
+def test_ansible_error_is_reported_as_a_failure_instead_of_an_interruption(folder: Path) -> None:
+    (folder / "site.yml").write_text(
+        "- hosts: all\n  gather_facts: false\n  tasks: [{command: 'true', notify: Missing}]\n"
+    )
+    ran = at_terminal(["ansible-playbook", "site.yml"], folder, columns=200)
+    before, _headline, after = stable("\n".join(ran.screen), folder).partition(
+        "FAILED after 0:00 with the Ansible error above"
+    )
+    assert ran.code == 1
+    assert "The requested handler 'Missing' was not found" in before
+    assert "Full log" in after
+
+
 def test_live_status_line_is_not_shown_if_the_ci_environment_variable_is_set(folder: Path) -> None:
     (folder / "site.yml").write_text(GOES_ON.replace("test -e", "echo"))
     ran = at_terminal(["ansible-playbook", "site.yml"], folder, env={"CI": "true"}, columns=200)

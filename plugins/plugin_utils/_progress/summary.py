@@ -36,8 +36,11 @@ def closing(
     The kind is good, bad, interrupted or plain. `recent` holds the lines that were printed last.
     """
     wrong = sorted(state.failed.keys() | state.unreachable.keys())
-    kind = "interrupted" if interrupted else "bad" if wrong else "good"
-    sentences = [_headline(state, count, kind, check), *_no_host_left(state)]
+    # Ansible sends no event if Ctrl-C or an error ends the run. Only its last message tells them apart.
+    is_ctrl_c = any("User interrupted execution" in line for line in recent)
+    has_error = interrupted and not is_ctrl_c and not state.has_running_children
+    kind = "bad" if has_error else "interrupted" if interrupted else "bad" if wrong else "good"
+    sentences = [_headline(state, count, kind, check, has_error), *_no_host_left(state)]
     head = [line for sentence in sentences for line in wrapped(sentence, columns, "")]
     lines = []
     if wrong and not state.is_explained:
@@ -64,7 +67,7 @@ def slowest(state: State) -> str:
     return "\n".join(["\nSLOWEST TASKS", *rows]) if rows else ""
 
 
-def _headline(state: State, count: Count, kind: str, check: bool) -> str:
+def _headline(state: State, count: Count, kind: str, check: bool, has_error: bool) -> str:
     took = duration(state.elapsed) + (" in check mode, which changes nothing" if check else "")
     if kind == "good":
         return (
@@ -77,6 +80,8 @@ def _headline(state: State, count: Count, kind: str, check: bool) -> str:
         return (
             f"INTERRUPTED after {took}, at task {count.done} of {count.total}, {_changes(state)}."
         )
+    if has_error:
+        return f"FAILED after {took} with the Ansible error above; {_changes(state)}."
     if state.is_explained:
         return f"FAILED after {took}; {_changes(state)}."
     return (

@@ -95,7 +95,8 @@ def test_summary_names_the_only_host_if_it_is_unreachable() -> None:
 
 def test_interrupted_run_reports_elapsed_time_and_the_task_number_it_stopped_at() -> None:
     state, count = ran()
-    head, kind = closing(state, count, LOG, [], interrupted=True)[0]
+    recent = [" [ERROR]: User interrupted execution"]
+    head, kind = closing(state, count, LOG, [], interrupted=True, recent=recent)[0]
     assert (head, kind) == ("\nINTERRUPTED after 1:07, at task 3 of 3, nothing changed.", "interrupted")  # fmt: skip
 
 
