@@ -32,7 +32,7 @@ import _supplied
 import _ubuntu_like
 import yaml
 from _cluster import LAB, RECORDER, ROOT, LabCluster, well
-from _release import REPOSITORY
+from _release import REPOSITORY, WORKING_TREE
 
 ADDRESSES = [f"10.107.70.{number}" for number in range(11, 15)]
 FIRST, SECOND, THIRD, SPARE = (f"node-{each.replace('.', '-')}" for each in ADDRESSES)
@@ -173,9 +173,8 @@ class DefaultCluster(LabCluster):
 
         If the cluster directory has its own copy of the collection, update that copy too.
         """
-        files = "git ls-files -co --exclude-standard . :!tests | tar -c --ignore-failed-read -T -"
         well(self.shell("rm -rf k8n-cluster"))
-        self.unpack(["sh", "-c", files], "k8n-cluster")
+        self.unpack(WORKING_TREE, "k8n-cluster")
         install = "ansible-galaxy collection install --force"
         well(self.shell(f". start/bin/activate && {install} ./k8n-cluster"))
         if (self.directory / "activate").exists():

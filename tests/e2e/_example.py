@@ -10,7 +10,7 @@ import subprocess
 from pathlib import Path
 
 import yaml
-from _release import REPOSITORY
+from _release import REPOSITORY, WORKING_TREE
 
 ROOT = Path(__file__).resolve().parents[2]
 SITE = ("ansible-playbook", "site.yml", "--vault-password-file", "vault-password")
@@ -48,9 +48,8 @@ def install(folder: Path) -> Path:
     """Build the collection, copy the example from that archive, and install its requirements. Return the copy."""
     source, directory = folder / "source", folder / "repository"
     source.mkdir()
-    tracked = "git ls-files -co --exclude-standard . :!tests | tar -c --ignore-failed-read -T -"
-    # A shell runs the pipeline. Its only variable is a temporary directory of the test.
-    subprocess.run(f"{tracked} | tar -x -C {source}", shell=True, cwd=ROOT, check=True)
+    tree = subprocess.check_output(WORKING_TREE, cwd=ROOT)
+    subprocess.run(["tar", "-x", "-C", source], input=tree, check=True)
     succeeds(source, "ansible-galaxy", "collection", "build", "--output-path", folder)
     (archive,) = folder.glob("k8n-cluster-*.tar.gz")
     succeeds(folder, "tar", "-xf", archive, "--strip-components=1", "examples/repository")

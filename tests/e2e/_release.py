@@ -13,6 +13,12 @@ from pathlib import Path
 # The path of Kubespray's git repository, which tests/setup.sh provides. k8n.cluster.init also reads Kubespray's sample
 # inventory from it.
 REPOSITORY = Path(__file__).resolve().parent.parent.parent / ".cache" / "kubespray.git"
+# Prints the collection in the git working tree, without its tests, as a tar archive.
+WORKING_TREE = (
+    "sh",
+    "-c",
+    "git ls-files -co --exclude-standard . :!tests | tar -c --ignore-failed-read -T -",
+)
 
 
 def has(version: str) -> bool:

@@ -42,6 +42,12 @@ def collect(places: Places, timeout: float) -> list[dict[str, str]] | None:
     return None if found.pop("errors") else [each for listed in found.values() for each in listed]
 
 
+def kind_and_name(path: str) -> tuple[str, str]:
+    """Return the kind, without its API group, and the name of an object that is given as KIND/NAMESPACE/NAME."""
+    kind, _namespace, name = [*path.split("/", 2), "", ""][:3]
+    return kind.partition(".")[0], name
+
+
 def _listed(
     places: Places, timeout: float, kind: str, group: str, namespace: str
 ) -> list[dict[str, str]]:

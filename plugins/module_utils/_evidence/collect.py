@@ -203,10 +203,8 @@ def _edits(host: Host) -> Iterator[Record]:
     )
     for each in found or ():
         if each.get("edit"):
-            kind, _namespace, name = each["name"].split("/", 2)
-            yield _record(
-                EDIT, name.rpartition(":")[2], f"{kind.partition('.')[0]} {name}", each["edit"]
-            )
+            kind, name = system_objects.kind_and_name(each["name"])
+            yield _record(EDIT, name.rpartition(":")[2], f"{kind} {name}", each["edit"])
 
 
 def _firewall() -> Iterator[Record]:

@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
@@ -107,6 +108,15 @@ def ranked(by_host: Mapping[str, Any]) -> list[Evidence]:
     return sorted(
         alike.values(),
         key=lambda each: (KINDS.index(each.kind), not each.persists, exits.rank(each.component)),
+    )
+
+
+def has_name(text: str, names: Iterable[str]) -> bool:
+    """Return whether the text has one of these component names or port numbers as a whole word."""
+    borders = {each: "[a-z0-9]" if each.isdigit() else "[a-z]" for each in names if each}
+    return any(
+        re.search(f"(?<!{border}){re.escape(each)}(?!{border})", text, re.IGNORECASE)
+        for each, border in borders.items()
     )
 
 

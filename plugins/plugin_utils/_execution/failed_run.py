@@ -172,11 +172,7 @@ def _mentions(text: str, evidence: records.Evidence) -> bool:
     """Return whether the text names the evidence's component, or a port of its firewall rule."""
     ports = re.findall(r"\d+", "".join(re.findall(r"dports? ([\d,:{} ]+)", evidence.line)))
     names = ports if evidence.kind == FIREWALL else [evidence.component.removeprefix("kube-")]
-    return any(
-        re.search(rf"(?<![a-z0-9]){re.escape(each)}(?![a-z0-9])", text, re.IGNORECASE)
-        for each in names
-        if each
-    )
+    return records.has_name(text, names)
 
 
 def _run_quietly(command: supervisor.Command) -> None:

@@ -28,7 +28,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 )
 from ansible_collections.k8n.cluster.plugins.module_utils._rollback import exits
 
-from .._evidence.records import Evidence, shortlist
+from .._evidence.records import Evidence, has_name, shortlist
 from .._text.words import some
 from .model import BLOCK, Report
 
@@ -113,7 +113,5 @@ def _is_named(evidence: Evidence, text: str) -> bool:
         if evidence.kind == EVENT
         else ""
     )
-    names = {evidence.component, *re.findall(r"pod (\S+)", evidence.source), name} - {""}
-    return any(
-        re.search(rf"(?<![a-z]){re.escape(each)}(?![a-z])", text, re.IGNORECASE) for each in names
-    )
+    names = (evidence.component, *re.findall(r"pod (\S+)", evidence.source), name)
+    return has_name(text, names)

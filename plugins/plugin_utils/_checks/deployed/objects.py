@@ -15,7 +15,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster.system_objects import KUBEADM
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.system_objects import (
+    KUBEADM,
+    kind_and_name,
+)
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, problem_of
 
 from ..._text.outside import printable
@@ -77,8 +80,7 @@ def gone(before: Objects, now: Objects) -> dict[str, str]:
 
 
 def title(name: str) -> str:
-    kind, _namespace, own = [*name.split("/", 2), "", ""][:3]
-    return printable(f"{kind.partition('.')[0]} {own}", 120)
+    return printable(" ".join(kind_and_name(name)), 120)
 
 
 def evaluate(

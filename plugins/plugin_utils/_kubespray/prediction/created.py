@@ -11,7 +11,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster.system_objects import KUBEADM
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.system_objects import (
+    KUBEADM,
+    kind_and_name,
+)
 
 from ..index.parsing import words_of
 from ..reach import Roles
@@ -43,8 +46,8 @@ def expected(objects: Mapping[str, str], roles: Roles, values: Values) -> dict[s
     skipped = str(values.get("kubeadm_init_phases_skip"))
 
     def is_deleted(name: str) -> bool:
-        kind, _namespace, own = [*name.split("/", 2), "", ""][:3]
-        words = {"delete", kind.partition(".")[0].lower(), own}
+        kind, own = kind_and_name(name)
+        words = {"delete", kind.lower(), own}
         tasks = (
             task
             for task in roles.playbook.tasks
