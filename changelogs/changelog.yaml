@@ -425,3 +425,86 @@ releases:
         name: kubeadm_health_check
         namespace: ''
     release_date: '2027-01-03'
+  0.5.0:
+    changes:
+      bugfixes:
+        - adopt, plan - no longer suggest a control plane flag without the volume
+          for its path, which stopped the API server.
+        - apply - after a restore in the middle of an upgrade, kubeadm runs again
+          on the control plane.
+        - apply - fails if an earlier apply is unfinished and the cluster is unhealthy,
+          even if no step is left.
+        - apply - with ``download_run_once``, upgraded and new workers get the new
+          image of kube-proxy.
+        - apply, maintain - a wave no longer takes more pods than a PodDisruptionBudget
+          allows, which made its drains time out.
+        - init, up - use the run's vault passwords for encrypted variables and inventories.
+        - kubespray - stops if the first control plane or etcd host of a cluster cannot
+          be inspected, where Kubespray could have created a new CA, and before it
+          would drain a host of a cluster that is gone.
+        - kubespray - tests flags and feature gates also if the download directory
+          is mounted ``noexec``. If that test cannot run on an installed node, the
+          run stops unless ``k8n_confirm`` names the variable.
+        - playbooks - an import is skipped if ``--limit`` or ``--tags`` selects nothing
+          of the cluster.
+        - playbooks - on Python 3.8 and 3.9, print how to get a newer Python instead
+          of crashing.
+        - playbooks - printed commands use the host's ``bin_dir``, which sudo's ``secure_path``
+          lacks on the RHEL family.
+        - preflight - no longer takes the distribution's nginx or etcd for a part
+          of the cluster.
+        - preflight - reports a closed NodePort range in ipvs mode, and pods that
+          get only a loopback name server, as on Ubuntu 26.04.
+        - reset - deletes the rules of kube-proxy's nftables mode, also from a removed
+          node.
+        - up - installs Kubespray into the cluster directory if the one in the collections
+          path cannot run.
+        - up - prints its result, the cause of a failure and the next command after
+          Ansible's recap.
+      major_changes:
+        - apply - a changed setting reaches one host first, then the others in waves,
+          with a health check and a workload test after each. A failure is rolled
+          back, and the last screen has the component's own error. ``-e k8n_rollback=false``
+          keeps the failed state.
+        - converge - this new playbook installs a missing cluster, applies differences,
+          and otherwise reports no change. Import it into a ``site.yml`` that runs
+          every day. ``examples/repository`` shows how.
+        - playbooks - after a failed task and in the findings of ``verify``, the errors
+          from the hosts' logs are printed. The new playbook ``support`` writes one
+          archive for a bug report, with secrets masked.
+        - up - a new cluster gets kube-proxy's nftables or iptables mode instead of
+          the deprecated ipvs mode. Existing clusters, a mode that you set and clusters
+          with ipvs settings are not changed.
+        - up, controller - if no installed Python suits Kubespray, they download one
+          into the cluster directory, after a prompt or with ``controller_download_python=true``.
+      minor_changes:
+        - adopt, plan - find manual edits in more of the static pods' fields, and
+          in files such as registry mirrors and systemd units.
+        - ansible-doc - lists only the five modules for users. The names of the building
+          blocks still work. Names with ``__internal`` may change in any release.
+        - apply - a new policy of the kubelet's CPU or memory manager drains each
+          node and deletes its checkpoint file.
+        - apply - an upgrade stops at the first host whose kubelet or static pods
+          do not stay up.
+        - plan, apply - with ``k8n_accept_dead``, workers can be added and removed
+          and certificates renewed while another worker is down. A step that needs
+          every host is refused.
+        - preflight - evaluates Cilium's Helm values and the kubelet's configuration
+          as Kubespray renders them, and names variable files that Ansible never loads.
+        - up, deploy - the fetched ``artifacts/admin.conf`` has an additional context
+          for each API server.
+        - verify, plan - name deleted objects of kubeadm and Kubespray, and ``k8n_repair``
+          restores them.
+      release_summary: "What you must do:\n\n- Update each cluster directory as ``docs/upgrade.md``\
+        \ describes. Its ``verify`` records the cluster's system objects.\n  Directories\
+        \ and snapshots of 0.4.0 need no migration. Run ``plan`` again before the\
+        \ next ``apply``.\n- Change settings with ``apply`` or ``converge``, because\
+        \ ``deploy`` has no rollback. Allow more time for it in CI:\n  each wave of\
+        \ hosts is one Kubespray run.\n- Run ``preflight``. Some warnings now block\
+        \ because their failure is certain, such as a boolean given as a string on\n\
+        \  ansible-core 2.19 and later. ``k8n_checks`` can make one a warning again.\n\
+        - If a script searches the output for \"TO GO ON\", search for \"To retry\"\
+        \ or \"To resume\".\n"
+    fragments:
+      - 0.5.0.yml
+    release_date: '2027-01-04'

@@ -66,9 +66,10 @@ checks: access_ip_ping ansible_core_version api_endpoint_misconfigured api_endpo
   state_unreadable string_booleans sudo_missing sudo_not_permitted sudo_password_required
   sudo_password_wrong sudo_prompt_unknown sudo_requires_tty sudo_slow sudo_timed_out
   swap_on sysctl_key_unknown sysctl_not_loaded sysctl_overridden system_image_not_pulled
-  system_pod_not_placed system_pod_not_running systemd systemd_missing task_timeout_short
-  time_not_synchronised timeout_short unreachable upgrade_unfinished variable_unread
-  version_skew webhook_silent workload_not_created workload_not_tested zone_loss
+  system_object_missing system_pod_not_placed system_pod_not_running systemd
+  systemd_missing task_timeout_short time_not_synchronised timeout_short
+  unreachable upgrade_unfinished variable_unread version_skew webhook_silent
+  workload_not_created workload_not_tested zone_loss
 inventory ip_list options: allow_even_etcd bastion control_plane dedicated_control_plane_from
   dedicated_etcd_from etcd etcd_placement etcd_placement=first etcd_placement=near_control_plane
   etcd_placement=spread exclude layout layout=auto layout=stacked local_connection
@@ -124,7 +125,7 @@ modules cluster_check options: backups checks host_checks left_out probes
 modules cluster_check returns: api_server cluster cluster.passed cluster.problems
   cluster.skipped cluster.unknown diagnosis etcd_names hosts hosts.passed
   hosts.problems hosts.skipped hosts.unknown nodes nodes.address nodes.name
-  nodes.roles nodes.status nodes.version workload workload.failed_probes
+  nodes.roles nodes.status nodes.version objects to_read workload workload.failed_probes
   workload.status workload.status=failed workload.status=incomplete workload.status=not_run
   workload.status=passed workload.text
 modules cluster_directory options: again files folders goes_on hosts known_hosts
@@ -132,9 +133,9 @@ modules cluster_directory options: again files folders goes_on hosts known_hosts
 modules cluster_directory returns: backups files kubespray_version path
   removed_variables removed_variables.gone_in removed_variables.guesses
   removed_variables.name removed_variables.set_in
-modules cluster_inputs options: ara control_plane etcd goes_on jump_host
-  known_hosts kubespray_source kubespray_version naming nodes overwrite
-  path port sample user zones
+modules cluster_inputs options: allow_even_etcd ara control_plane etcd goes_on
+  jump_host known_hosts kubespray_source kubespray_version naming nodes
+  overwrite path port sample user zones
 modules cluster_inputs returns: ara_callback_plugins hosts known_hosts kubespray_commit
   kubespray_path kubespray_repository kubespray_version nodes options path
   settings settings.control_persist settings.cores settings.forks settings.memory_mb
@@ -147,9 +148,9 @@ modules cluster_maintain options: report_to validate_only
 modules cluster_maintain returns: hosts
 modules cluster_names options: ''
 modules cluster_names returns: lines
-modules cluster_plan options: apis apply checks differences expected forecast
-  host_checks left_out observed probes runtimes settings started states
-  thresholds
+modules cluster_plan options: apis apply checks converge differences expected
+  forecast host_checks left_out observed probes runtimes settings started
+  states thresholds
 modules cluster_plan returns: go outcome outcome=changes outcome=drifted
   outcome=no_changes outcome=refused outcome=unhealthy path refused settings
   steps
@@ -175,8 +176,9 @@ modules cluster_probe returns: certificates certificates.count certificates.firs
   kubernetes.nodes.roles kubernetes.nodes.taints kubernetes.nodes.version
   kubernetes.nodes.why kubernetes.pods kubernetes.pods.count kubernetes.pods.dns
   kubernetes.pods.more kubernetes.pods.not_well kubernetes.version kubernetes.webhooks
-  not_enabled not_loaded pause_image registries registries.registry registries.servers
-  settings sysctl sysctl.count sysctl.differ sysctl.path
+  not_enabled not_loaded objects pause_image registries registries.registry
+  registries.servers settings stored_versions sysctl sysctl.count sysctl.differ
+  sysctl.path
 modules cluster_record options: adopt etcd_names expected installed nodes
   observed settings
 modules cluster_record returns: path
@@ -189,8 +191,10 @@ modules cluster_site returns: path rc
 modules cluster_summary options: host kubeconfig nodes nodes.address nodes.name
   nodes.roles nodes.status nodes.version workload
 modules cluster_summary returns: text
-modules cluster_up options: kubespray_version nodes path
-modules cluster_up returns: command controller new nodes path
+modules cluster_up options: download_python kubespray_version nodes path
+  python
+modules cluster_up returns: command controller download_python new nodes
+  path
 modules controller_check options: probes
 modules controller_check returns: ansible_core config config.file config.overridden
   config.overridden.key config.overridden.section config.overridden.variable
@@ -207,12 +211,14 @@ modules controller_check returns: ansible_core config config.file config.overrid
 modules controller_folders options: directory made release state state=absent
   state=present
 modules controller_folders returns: made removed
-modules controller_plan options: ara directory lock_file proxy python source
-  version wheelhouse
-modules controller_plan returns: digest directory first_missing half_made
-  lock_file obsolete origin origin.identity origin.kind origin.place origin.version
-  own_collection python ready release repository requirements wheelhouse
-modules controller_python options: path python
+modules controller_plan options: ara directory download_python lock_file
+  proxy python source version wheelhouse
+modules controller_plan returns: digest directory download_python first_missing
+  half_made lock_file obsolete origin origin.identity origin.kind origin.place
+  origin.version own_collection python ready release repository requirements
+  wheelhouse
+modules controller_python options: directory download lock_file path proxy
+  python wheelhouse
 modules controller_python returns: ansible_core_window kubespray_version
   python python_version
 modules controller_verify options: activate ara path
@@ -226,7 +232,7 @@ modules deployed_check returns: cluster cluster.passed cluster.problems
 modules deprecated_apis options: bin_dir kube_config_dir
 modules deprecated_apis returns: requested
 modules download_probe options: expected fetch sources
-modules download_probe returns: complete reason
+modules download_probe returns: cached_images complete reason
 modules drain_forecast options: bin_dir kube_config_dir nodes pod_selectors
   timeout
 modules drain_forecast returns: errors nodes
@@ -249,7 +255,7 @@ modules firewall_rules options: public_ports settings sources
 modules firewall_rules returns: ipip pod_subnets ports
 modules first_login options: path
 modules first_login returns: checked
-modules host_drift options: adopt installed probes
+modules host_drift options: adopt checked installed probes
 modules host_drift returns: cluster hosts
 modules host_firewall options: confirm enable ipip name name=firewalld name=ufw
   pod_subnets ports public_ports rollback_after sources ssh_ports
@@ -285,7 +291,7 @@ modules kubespray_assertions returns: gates gates.alias gates.failures gates.fai
   gates.once gates.passes gates.state gates.state=fails gates.state=not_run
   gates.state=passes gates.state=unknown gates.task gates.unknown gates.unknown.hosts
   gates.unknown.reason gates.waivable kubespray_version requests
-modules kubespray_check options: read_only
+modules kubespray_check options: adds_become read_only
 modules kubespray_check returns: ansible_core_window kubespray_path kubespray_version
 modules kubespray_commands options: requests requests.argv requests.kind
   requests.kind=command requests.kind=stat requests.path timeout
@@ -296,13 +302,13 @@ modules kubespray_decision returns: accepted accepted.check accepted.reason
 modules kubespray_settings options: ''
 modules kubespray_settings returns: api_endpoint api_endpoint.address api_endpoint.first_host
   api_endpoint.host api_endpoint.load_balancer api_endpoint.port api_endpoint.virtual_ip
-  architectures cgroup cgroup.fail_v1 cluster_name container_manager directories
-  directories.bin directories.config directories.containerd directories.etcd
-  directories.etcd_ssl directories.kubelet directories.releases dns dns.disables_stub
-  dns.keeps_host_servers dns.manages_host dns.mode dns.nameservers dns.resolv_conf
-  dns.resolv_conf_by_os dns.upstream dns.zone_servers downloads downloads.charts
-  downloads.delegate downloads.files_repo downloads.image_tool downloads.images
-  downloads.images.digest downloads.images.name downloads.images.optional
+  architectures cgroup cgroup.fail_v1 cluster_name container_manager containerd_selinux
+  directories directories.bin directories.config directories.containerd
+  directories.etcd directories.etcd_ssl directories.kubelet directories.releases
+  dns dns.disables_stub dns.keeps_host_servers dns.manages_host dns.mode
+  dns.nameservers dns.resolv_conf dns.resolv_conf_by_os dns.upstream dns.zone_servers
+  downloads downloads.charts downloads.delegate downloads.files_repo downloads.image_tool
+  downloads.images downloads.images.digest downloads.images.name downloads.images.optional
   downloads.images.what downloads.localhost downloads.offline downloads.once
   downloads.package_proxy downloads.registries downloads.registries.configured
   downloads.registries.endpoints downloads.registries.endpoints.url downloads.registries.endpoints.verify
@@ -369,8 +375,8 @@ modules peer_probe returns: clock clock.error_s clock.offset_s cluster hosts
   ports.open ports.pairs ports.tried rtt_ms sample sample.hubs sample.neighbours
   sample.pairs sample.possible_pairs sample.workers
 modules preflight_report options: before between checks controller dest
-  diagnosis fixed_by_prepare host_checks mended probes quorum report report=preflight
-  report=verify settings started thresholds
+  diagnosis evidence fixed_by_prepare host_checks mended probes quorum report
+  report=preflight report=verify settings started thresholds
 modules preflight_report returns: blocking files files.html files.json files.junit
   problems problems.commands problems.fix problems.host problems.id problems.message
   problems.severity problems.severity=block problems.severity=prepare problems.severity=warn
@@ -400,16 +406,16 @@ modules roll_settings options: upgraded
 modules roll_settings returns: gate hook nodes
 modules runtime_guard options: container_manager inspect_only kube_config_dir
   only_if runc_package_name
-modules runtime_guard returns: inspection others
+modules runtime_guard returns: drains inspection others
 modules settings_activate options: bin_dir containerd_cfg_dir follow_ups
   kube_config_dir restart restart=components restart=daemon_sets
 modules settings_activate returns: stale
 modules settings_expected options: settings stage stage=adopt stage=plan
   stage=record
-modules settings_expected returns: hosts settings
+modules settings_expected returns: files hosts settings
 modules settings_probe options: addons bin_dir containerd_cfg_dir expected
   kube_config_dir
-modules settings_probe returns: addons states
+modules settings_probe returns: addons calico files states
 modules snapshot_store options: hosts name state state=copied state=opened
   state=prepared state=stored upload
 modules snapshot_store returns: bytes ca_keys cluster cluster_id database_bytes
@@ -443,17 +449,17 @@ modules workload_test options: enabled listener plan probes reference step
   wait workload
 modules workload_test returns: api_host probes reason reference state timeout
 playbooks: activate adopt api_endpoint apply audit batches bundle bundle_serve
-  check_kubespray controller deploy dynamic_groups etcd_leave etcd_rejoin
+  check_kubespray controller converge deploy dynamic_groups etcd_leave etcd_rejoin
   etcd_restore etcd_servers etcd_v2_off init kubespray lock login maintain
   maintain_hosts merge plan preflight preflight_before_prepare preflight_with_facts
   prepare reach reconfigure renew reset restore restore_hosts run_batches
-  snapshot uncordon unlock unpack up upgrade_path verify
+  snapshot support uncordon unlock unpack up upgrade_path verify
 role bundle main: bundle_dir bundle_kubespray_source bundle_machines
 role bundle_serve main: bundle_serve_address bundle_serve_dir bundle_serve_files_port
   bundle_serve_group_vars bundle_serve_registry_port
-role controller main: controller_ara controller_dir controller_kubespray_source
-  controller_kubespray_version controller_lock_file controller_proxy controller_python
-  controller_wheelhouse
+role controller main: controller_ara controller_dir controller_download_python
+  controller_kubespray_source controller_kubespray_version controller_lock_file
+  controller_proxy controller_python controller_wheelhouse
 role init main: init_ara init_control_plane init_dir init_etcd init_goes_on
   init_jump_host init_known_hosts init_kubespray_source init_kubespray_version
   init_naming init_nodes init_overwrite init_port init_trust_host_keys init_user
@@ -466,7 +472,7 @@ role playbooks apply: k8n_accept_budgets k8n_accept_dead k8n_accept_workloads
   k8n_batch_runners k8n_batch_size k8n_between k8n_break_lock k8n_checks
   k8n_confirm k8n_fetch_kubeconfig k8n_full_run k8n_ignore_live_settings
   k8n_lock_dir k8n_own_variables k8n_probe_timeout k8n_repair k8n_report_dir
-  k8n_reset k8n_snapshot_after_change k8n_snapshot_dir k8n_snapshot_hosts
+  k8n_reset k8n_rollback k8n_snapshot_after_change k8n_snapshot_dir k8n_snapshot_hosts
   k8n_snapshot_identity k8n_snapshot_max_age_hours k8n_snapshot_recipients
   k8n_snapshots_kept k8n_thresholds k8n_verify_wait_seconds k8n_verify_workload
   k8n_waivers k8n_workload_gate k8n_workload_timeout k8n_zone
@@ -476,6 +482,14 @@ role playbooks batches: k8n_batch_playbook k8n_batch_size k8n_batches_dir
 role playbooks bundle: k8n_bundle k8n_bundle_machines k8n_kubespray_source
 role playbooks bundle_serve: k8n_bundle
 role playbooks controller: k8n_ara k8n_dir k8n_kubespray_source kubespray_version
+role playbooks converge: k8n_accept_budgets k8n_accept_dead k8n_accept_workloads
+  k8n_auto_approve k8n_batch_runners k8n_batch_size k8n_between k8n_break_lock
+  k8n_checks k8n_confirm k8n_fetch_kubeconfig k8n_full_run k8n_ignore_live_settings
+  k8n_lock_dir k8n_own_variables k8n_playbook k8n_probe_timeout k8n_repair
+  k8n_report_dir k8n_reset k8n_rollback k8n_snapshot_after_change k8n_snapshot_dir
+  k8n_snapshot_hosts k8n_snapshot_identity k8n_snapshot_max_age_hours k8n_snapshot_recipients
+  k8n_snapshots_kept k8n_thresholds k8n_verify_wait_seconds k8n_verify_workload
+  k8n_waivers k8n_workload_gate k8n_workload_timeout k8n_zone
 role playbooks deploy: k8n_accept_workloads k8n_between k8n_break_lock k8n_checks
   k8n_confirm k8n_fetch_kubeconfig k8n_full_run k8n_ignore_live_settings
   k8n_lock_dir k8n_own_variables k8n_playbook k8n_probe_timeout k8n_report_dir
@@ -483,9 +497,9 @@ role playbooks deploy: k8n_accept_workloads k8n_between k8n_break_lock k8n_check
   k8n_snapshot_recipients k8n_snapshots_kept k8n_thresholds k8n_verify_wait_seconds
   k8n_verify_workload k8n_waivers k8n_workload_gate k8n_workload_timeout
   k8n_zone
-role playbooks init: k8n_ara k8n_control_plane k8n_dir k8n_etcd k8n_jump_host
-  k8n_known_hosts k8n_kubespray_source k8n_naming k8n_nodes k8n_port k8n_trust_host_keys
-  k8n_user k8n_zones kubespray_version
+role playbooks init: allow_even_etcd k8n_ara k8n_control_plane k8n_dir k8n_etcd
+  k8n_jump_host k8n_known_hosts k8n_kubespray_source k8n_naming k8n_nodes
+  k8n_port k8n_trust_host_keys k8n_user k8n_zones kubespray_version
 role playbooks kubespray: k8n_accept_workloads k8n_checks k8n_confirm k8n_full_run
   k8n_own_variables k8n_playbook k8n_waivers k8n_workload_gate k8n_workload_timeout
 role playbooks maintain: k8n_accept_budgets k8n_accept_dead k8n_accept_workloads
@@ -525,16 +539,17 @@ role playbooks run_batches: k8n_batch_runners k8n_batches_dir k8n_between
   k8n_zone
 role playbooks snapshot: k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_recipients
   k8n_snapshots_kept
+role playbooks support: k8n_report_dir
 role playbooks unpack: k8n_dir k8n_snapshot k8n_snapshot_identity
-role playbooks up: k8n_accept_workloads k8n_ara k8n_between k8n_break_lock
-  k8n_checks k8n_confirm k8n_control_plane k8n_dir k8n_etcd k8n_fetch_kubeconfig
-  k8n_full_run k8n_ignore_live_settings k8n_jump_host k8n_known_hosts k8n_kubespray_source
-  k8n_lock_dir k8n_naming k8n_nodes k8n_own_variables k8n_playbook k8n_port
-  k8n_probe_timeout k8n_report_dir k8n_snapshot_after_change k8n_snapshot_dir
-  k8n_snapshot_hosts k8n_snapshot_max_age_hours k8n_snapshot_recipients
-  k8n_snapshots_kept k8n_thresholds k8n_trust_host_keys k8n_user k8n_verify_wait_seconds
-  k8n_verify_workload k8n_waivers k8n_workload_gate k8n_workload_timeout
-  k8n_zone k8n_zones kubespray_version
+role playbooks up: allow_even_etcd k8n_accept_workloads k8n_ara k8n_between
+  k8n_break_lock k8n_checks k8n_confirm k8n_control_plane k8n_dir k8n_etcd
+  k8n_fetch_kubeconfig k8n_full_run k8n_ignore_live_settings k8n_jump_host
+  k8n_known_hosts k8n_kubespray_source k8n_lock_dir k8n_naming k8n_nodes
+  k8n_own_variables k8n_playbook k8n_port k8n_probe_timeout k8n_report_dir
+  k8n_snapshot_after_change k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_max_age_hours
+  k8n_snapshot_recipients k8n_snapshots_kept k8n_thresholds k8n_trust_host_keys
+  k8n_user k8n_verify_wait_seconds k8n_verify_workload k8n_waivers k8n_workload_gate
+  k8n_workload_timeout k8n_zone k8n_zones kubespray_version
 role playbooks upgrade_path: k8n_kubespray_source k8n_upgrade_from kubespray_version
 role playbooks verify: k8n_checks k8n_fetch_kubeconfig k8n_own_variables
   k8n_probe_timeout k8n_report_dir k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_max_age_hours
@@ -553,17 +568,17 @@ thresholds: certificate_days clock_offset_block_seconds clock_offset_seconds
   kubelet_free_gib name_server_ms node_cpus releases_free_gib remote_tmp_free_gib
   root_free_gib ssh_connect_seconds ssh_rtt_ms sudo_seconds sudo_timeout_seconds
 variables: k8n_accept_budgets k8n_accept_dead k8n_accept_workloads k8n_adopt
-  k8n_allow_even_etcd k8n_apply k8n_apply_result k8n_ara k8n_batch k8n_batch_playbook
-  k8n_batch_runners k8n_batch_size k8n_batches_dir k8n_between k8n_break_lock
-  k8n_bundle k8n_bundle_machines k8n_checks k8n_confirm k8n_control_plane
-  k8n_dir k8n_etcd k8n_etcd_pin k8n_fetch_kubeconfig k8n_full_run k8n_hosts
-  k8n_ignore_live_settings k8n_images k8n_jump_host k8n_known_hosts k8n_kubespray_source
-  k8n_leave k8n_lock_dir k8n_maintain_max_unavailable k8n_maintain_reboot
-  k8n_maintain_reboot_timeout k8n_maintain_restart k8n_maintain_result k8n_maintain_tasks
-  k8n_maintain_update k8n_naming k8n_nodes k8n_own_variables k8n_planned
-  k8n_playbook k8n_port k8n_probe_timeout k8n_rebuild k8n_rejoin k8n_repair
-  k8n_report_dir k8n_reset k8n_restore k8n_restore_cluster k8n_restore_data
-  k8n_snapshot k8n_snapshot_after_change k8n_snapshot_dir k8n_snapshot_hosts
+  k8n_allow_even_etcd k8n_apply k8n_apply_result k8n_ara k8n_auto_approve
+  k8n_batch k8n_batch_playbook k8n_batch_runners k8n_batch_size k8n_batches_dir
+  k8n_between k8n_break_lock k8n_bundle k8n_bundle_machines k8n_checks k8n_confirm
+  k8n_control_plane k8n_dir k8n_etcd k8n_etcd_pin k8n_fetch_kubeconfig k8n_full_run
+  k8n_hosts k8n_ignore_live_settings k8n_images k8n_jump_host k8n_known_hosts
+  k8n_kubespray_source k8n_leave k8n_lock_dir k8n_maintain_max_unavailable
+  k8n_maintain_reboot k8n_maintain_reboot_timeout k8n_maintain_restart k8n_maintain_result
+  k8n_maintain_tasks k8n_maintain_update k8n_naming k8n_nodes k8n_own_variables
+  k8n_planned k8n_playbook k8n_port k8n_probe_timeout k8n_rebuild k8n_rejoin
+  k8n_repair k8n_report_dir k8n_reset k8n_restore k8n_restore_cluster k8n_restore_data
+  k8n_rollback k8n_snapshot k8n_snapshot_after_change k8n_snapshot_dir k8n_snapshot_hosts
   k8n_snapshot_identity k8n_snapshot_max_age_hours k8n_snapshot_recipients
   k8n_snapshots_kept k8n_step_settings k8n_thresholds k8n_trust_host_keys
   k8n_up_result k8n_upgrade_from k8n_user k8n_verify_after_deploy k8n_verify_after_step

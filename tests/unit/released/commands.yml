@@ -64,6 +64,7 @@
 - k8n.cluster.restore -b -e k8n_snapshot=2026-03-01T02-00-00Z.tar.gz
 - k8n.cluster.run_batches -e k8n_batch_runners=admin@10.9.0.1,admin@10.9.0.2
 - k8n.cluster.snapshot -b
+- k8n.cluster.support
 - k8n.cluster.unpack -e k8n_snapshot=2026-03-01T02-00-00Z.tar.gz -e k8n_dir=prod
 - k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4,10.20.1.3 -e kubespray_version=v2.31.0
   -e k8n_user=admin
