@@ -98,7 +98,6 @@ class DefaultCluster(LabCluster):
         return self.state / f"provisioning-{host}.json"
 
     def set_up_host(self, host):
-        self.said(host, _kernel_modules.NF_TABLES)
         if self.has_nodelocaldns:
             self.said(host, _kernel_modules.DUMMY)
         if self.has_mixed_hosts and host == UBUNTU_LIKE:

@@ -52,9 +52,10 @@ VARIABLES = (
 # kube-proxy's requirements for nftables mode, each with the pattern of the version in the login output. An older nft
 # on the host crashes on kube-proxy's rules.
 _ON_HOSTS = (("Linux", r"^Linux (\S+)", "5.13"), ("nft", r"^nftables v(\S+)", "1.0.1"))
-# Earlier kube-proxy images can crash on the sets of nft 1.1.3 (kubernetes/kubernetes#136786). This version is the
-# default from Kubespray 2.31 on.
-_KUBERNETES, _KUBESPRAY = "1.35.4", "2.31"
+# The first suitable Kubernetes, and the first Kubespray that defaults to it. An older kube-proxy keeps the existing
+# endpoint chains when it starts, even one that its predecessor has emptied (epChainSkipUpdate). Kubespray replaces
+# kube-proxy just after it restarts the API server, so pods can then lose the API for up to an hour.
+_KUBERNETES, _KUBESPRAY = "1.36", "2.32"
 
 
 class Choice(NamedTuple):
@@ -121,9 +122,10 @@ def _settings_against_nftables(given: Mapping[str, str], kubespray: str) -> Iter
     if "kube_version" in given:
         is_old = _version(given["kube_version"]) < _version(_KUBERNETES)
     else:
-        release = _version(kubespray or given.get("kubespray_version", ""))
-        is_old = bool(release) and release < _version(_KUBESPRAY)
-    if is_old:
+        # A branch, a path or the default release has no number here, and counts as old.
+        is_old = _version(kubespray or given.get("kubespray_version", "")) < _version(_KUBESPRAY)
+    # Calico's nftables data plane leaves no alternative.
+    if is_old and plugin != "calico":
         yield f"nftables mode is chosen only from Kubernetes {_KUBERNETES} on"
 
 

@@ -26,10 +26,9 @@ def up(cluster):
     ran = cluster.deploy()
     well(ran)
     assert_hardened(cluster, HARDENED)
-    mode = "iptables" if cluster.network_plugin == "calico" else "nftables"
-    assert f"kube-proxy will use {mode} mode" in ran.output
+    assert "kube-proxy will use iptables mode" in ran.output
     for host in cluster.hosts:
-        assert cluster.said(host, "curl -s http://127.0.0.1:10249/proxyMode") == mode
+        assert cluster.said(host, "curl -s http://127.0.0.1:10249/proxyMode") == "iptables"
     result = ran.output.rpartition("PLAY RECAP")[2]
     assert "The kubeconfig is " in result
     assert result.rstrip().endswith(" && . ./activate")
@@ -84,6 +83,8 @@ def reset_and_deploy(cluster):
     assert ready(cluster) == {*cluster.hosts}
     # Simulate a reboot, which clears Kubespray's download directory.
     cluster.said(THIRD, "rm -rf /tmp/releases")
+    # Simulate the table of kube-proxy's nftables mode, which Kubespray's reset leaves behind.
+    cluster.said(SECOND, "nft add table ip kube-proxy")
     well(cluster.run(*RESET, "k8n_reset=cluster.local"))
     for path in ("/etc/kubernetes", "/var/lib/etcd/member", "/usr/local/bin/kubelet"):
         cluster.said(FIRST, f"test ! -e {path}")

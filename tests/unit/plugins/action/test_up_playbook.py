@@ -270,7 +270,8 @@ def test_proxy_mode_follows_the_settings_until_a_host_has_a_kubelet(tmp_path, mo
         assert "login works on 2 hosts" in output, output
         return output
 
-    assert "kube-proxy will use nftables mode" in run("kube_network_plugin: \"{{ 'flannel' }}\"")
+    flannel = "kube_network_plugin: \"{{ 'flannel' }}\"\nkube_version: 1.36.4"
+    assert "kube-proxy will use nftables mode" in run(flannel)
     ipvs_only = 'kube_proxy_scheduler: "{{ undefined_here }}"'
     assert "kube-proxy" not in run(ipvs_only, "k8n-has-kubelet")
     assert yaml.safe_load(path.read_text()) == {"kube_proxy_mode": "nftables"}

@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.login imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.proxy_mode import Choice
 
 DEBIAN_13 = "Linux 6.12.48+deb13-amd64\r\nnftables v1.1.3 (Commodore Bullmoose #4)\r\n"
-FLANNEL = {"kube_network_plugin": "flannel"}
+FLANNEL = {"kube_network_plugin": "flannel", "kubespray_version": "v2.32.0"}
 SAMPLE = "group_vars/k8s_cluster/k8s-cluster.yml"
 UPSTREAM = "kube_proxy_mode: ipvs\nkube_proxy_strict_arp: false\n"
 
@@ -35,14 +35,15 @@ def host(variables, output=DEBIAN_13, is_node=True, address="192.0.2.1"):
         ({"calico_nftable_mode": "Disabled"}, "iptables", "Calico"),
         ({"calico_nftable_mode": "Enabled"}, "nftables", "support it"),
         (FLANNEL, "nftables", "support it"),
-        ({"kube_network_plugin": "kube-router"}, "nftables", "support it"),
+        ({"kube_network_plugin": "flannel"}, "iptables", "1.36"),
+        ({**FLANNEL, "kube_network_plugin": "kube-router"}, "nftables", "support it"),
         ({"kube_network_plugin": "cilium"}, "iptables", "not been tested"),
         ({**FLANNEL, "kube_proxy_masquerade_all": "True"}, "iptables", "masquerade_all"),
-        ({**FLANNEL, "kube_version": "1.34.3"}, "iptables", "1.35.4"),
-        ({**FLANNEL, "kube_version": "unknown"}, "iptables", "1.35.4"),
-        ({**FLANNEL, "kube_version": "1.35.10"}, "nftables", "support it"),
-        ({**FLANNEL, "kubespray_version": "v2.30.0"}, "iptables", "1.35.4"),
-        ({**FLANNEL, "kubespray_version": "/srv/kubespray"}, "nftables", "support it"),
+        ({**FLANNEL, "kube_version": "1.35.8"}, "iptables", "1.36"),
+        ({**FLANNEL, "kube_version": "unknown"}, "iptables", "1.36"),
+        ({**FLANNEL, "kube_version": "1.36.0"}, "nftables", "support it"),
+        ({**FLANNEL, "kubespray_version": "v2.31.0"}, "iptables", "1.36"),
+        ({**FLANNEL, "kubespray_version": "/srv/kubespray"}, "iptables", "1.36"),
         ({**FLANNEL, "kube_proxy_strict_arp": "False"}, "nftables", "support it"),
         ({"kube_proxy_mode": "ipvs"}, "", "your variables"),
         ({"kube_proxy_strict_arp": "True"}, "", "kube_proxy_strict_arp"),
@@ -80,7 +81,7 @@ def test_dedicated_etcd_host_does_not_count_as_a_calico_node():
 
 
 def test_sample_of_an_older_kubespray_selects_iptables():
-    assert proxy_mode.choose([host(FLANNEL)], kubespray="2.30.0").mode == "iptables"
+    assert proxy_mode.choose([host(FLANNEL)], kubespray="2.31.0").mode == "iptables"
 
 
 def test_earlier_choice_is_revised_unless_the_user_overrides_it():
