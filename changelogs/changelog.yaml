@@ -472,7 +472,7 @@ releases:
         - playbooks - after a failed task and in the findings of ``verify``, the errors
           from the hosts' logs are printed. The new playbook ``support`` writes one
           archive for a bug report, with secrets masked.
-        - up - a new cluster gets kube-proxy's nftables or iptables mode instead of
+        - up - a new cluster gets kube-proxy's iptables mode (nftables from Kubernetes 1.36 on) instead of
           the deprecated ipvs mode. Existing clusters, a mode that you set and clusters
           with ipvs settings are not changed.
         - up, controller - if no installed Python suits Kubespray, they download one
