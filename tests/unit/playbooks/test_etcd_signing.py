@@ -16,6 +16,8 @@ import sys
 
 import pytest
 import yaml
+from ansible.release import __version__ as CORE
+from ansible_collections.k8n.cluster.tests.sessions._environment import wanted_core
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import COLLECTIONS, needs_kubespray
 
@@ -55,6 +57,10 @@ def provide(folder, probed, addresses=ADDRESSES):
     assert "...ignoring" not in done.stdout
 
 
+@pytest.mark.skipif(
+    not CORE.startswith(f"{wanted_core()}."),
+    reason="Kubespray's openssl.conf template numbers its entries only on the ansible-core that Kubespray requires.",
+)
 def test_kubesprays_script_can_sign_etcd_certificates_with_the_files_that_the_play_writes(tmp_path):
     provide(tmp_path, {"item": "a", "key_files": ["ca-key.pem"]})
     subprocess.run(

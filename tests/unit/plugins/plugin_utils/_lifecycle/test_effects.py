@@ -33,6 +33,8 @@ PROXY = "http://proxy.example.org:3128"
 
 
 def history(old, new):
+    # Kubespray's default is the text of a list, which ansible-core 2.19 and later no longer convert.
+    old, new = ({"ssl_ca_dirs": [], **each} for each in (old, new))
     deployed = History(chosen(**old), None, b"key")
     return History(chosen(**new), STATE.loads(deployed.text(deployed.digests, True)), b"key")
 

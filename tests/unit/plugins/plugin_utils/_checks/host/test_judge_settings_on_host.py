@@ -28,6 +28,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings im
     ports,
     prerequisites,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.files import (
+    as_templates,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
 
 ETC, RESOLVED = "/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"
@@ -49,7 +52,7 @@ def host_with(text, root=Path("/nonexistent"), extra_vars=()):
         f"{{inventory_hostname: n1, kube_apiserver_port: 6443, dns_mode: coredns, "
         f"resolvconf_mode: host_resolvconf, {text}}}"
     )
-    values = Values(given, DataLoader())
+    values = Values(as_templates(given), DataLoader())
     settings = {
         "api_endpoint": api_endpoint.read(root, values),
         "dns": dns.read(root, values, extra_vars),
