@@ -31,7 +31,7 @@ sleep infinity & wait
 
 def volume_host(cluster):
     """Return the host of the application's volume: the second host of the initial inventory."""
-    return [*cluster._known][1]
+    return list(cluster._known)[1]
 
 
 def manifest(cluster):

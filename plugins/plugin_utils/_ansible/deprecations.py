@@ -29,4 +29,4 @@ def warn_on_use(value: Any, message: str) -> Any:
         from ansible.module_utils.datatag import deprecate_value
     except ImportError:
         return value
-    return deprecate_value(value, message, version="1.0.0")
+    return deprecate_value(value, message, version="1.0.0", collection_name="k8n.cluster")

@@ -148,7 +148,8 @@ def killed_twice(cluster):
     kubectl(cluster, f"cordon {FIRST}")
     ran, findings = _invariants.verify(cluster, "-e", "k8n_verify_workload=false")
     assert findings & {"upgrade_unfinished", "host_changed"} == {"upgrade_unfinished"}
-    assert resume_command(well(cluster.run(*PLAN))) == resume_command(ran.output) is not None
+    assert resume_command(ran.output) is not None
+    assert resume_command(well(cluster.run(*PLAN))) == resume_command(ran.output)
 
     cluster.off(SPARE)
     # Delete the fact cache to simulate its expiry, as if the user resumed a day later.

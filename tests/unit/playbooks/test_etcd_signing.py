@@ -27,7 +27,7 @@ ADDRESSES = {"a": "192.0.2.1", "b": "192.0.2.2"}
 CONFIG, SCRIPT = "openssl.conf", "etcd-scripts/make-ssl-etcd.sh"
 
 
-def provide(folder, probed, addresses=ADDRESSES):
+def provide(folder, probed, addresses):
     plays = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/kubespray.yml").read_text())
     (play,) = (each for each in plays if "etcd-secrets" in each.get("tags", ()))
     (folder / "play.yml").write_text(yaml.safe_dump([play]))
@@ -62,7 +62,7 @@ def provide(folder, probed, addresses=ADDRESSES):
     reason="Kubespray's openssl.conf template numbers its entries only on the ansible-core that Kubespray requires.",
 )
 def test_kubesprays_script_can_sign_etcd_certificates_with_the_files_that_the_play_writes(tmp_path):
-    provide(tmp_path, {"item": "a", "key_files": ["ca-key.pem"]})
+    provide(tmp_path, {"item": "a", "key_files": ["ca-key.pem"]}, ADDRESSES)
     subprocess.run(
         [tmp_path / SCRIPT, "-f", tmp_path / CONFIG, "-d", tmp_path / "ssl"],
         env={**os.environ, "MASTERS": "b", "HOSTS": "c"},
@@ -75,7 +75,7 @@ def test_kubesprays_script_can_sign_etcd_certificates_with_the_files_that_the_pl
 
 def test_existing_openssl_config_is_not_overwritten(tmp_path):
     (tmp_path / CONFIG).write_text("edited")
-    provide(tmp_path, {"item": "a", "key_files": ["ca-key.pem"]})
+    provide(tmp_path, {"item": "a", "key_files": ["ca-key.pem"]}, ADDRESSES)
     assert (tmp_path / CONFIG).read_text() == "edited"
     assert (tmp_path / SCRIPT).exists()
 

@@ -572,11 +572,11 @@ def test_pending_spare_cilium_operator_on_a_single_node_is_ignored(message, read
     owner = ("ReplicaSet", "cilium-operator-5f")
     conditions = [{"type": "PodScheduled", "status": "False", "message": message}]
     waits = of(*owner, pod("cilium-operator-5f-b", "Pending", node="", conditions=conditions))
+    ready = [{"type": "Ready", "status": "True"}]
     runs = [
-        of(*owner, healthy(f"cilium-operator-5f-{node}", node=node,
-                        conditions=[{"type": "Ready", "status": "True"}]))
+        of(*owner, healthy(f"cilium-operator-5f-{node}", node=node, conditions=ready))
         for node in ready_on
-    ]  # fmt: skip
+    ]
 
     found = pods_of({"items": [keep_pod(each) for each in [*runs, waits]]}, NOW)
 

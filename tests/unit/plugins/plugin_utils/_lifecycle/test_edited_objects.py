@@ -25,7 +25,7 @@ from test_manual_edits import without_address_filters  # noqa: F401  # pylint: d
 
 pytestmark = needs_kubespray
 LIVE = Path(__file__).with_name("addons.json").read_text()
-COREDNS = [Settings((), "cluster", tags="coredns")]
+COREDNS = (Settings((), "cluster", tags="coredns"),)
 
 
 @pytest.fixture(autouse=True)
