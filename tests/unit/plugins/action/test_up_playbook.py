@@ -270,7 +270,7 @@ def test_proxy_mode_follows_the_settings_until_a_host_has_a_kubelet(tmp_path, mo
         assert "login works on 2 hosts" in output, output
         return output
 
-    flannel = "kube_network_plugin: \"{{ 'flannel' }}\"\nkube_version: 1.36.4"
+    flannel = "{kube_version: 1.36.4, kube_network_plugin: \"{{ 'flannel' }}\"}"
     assert "kube-proxy will use nftables mode" in run(flannel)
     ipvs_only = 'kube_proxy_scheduler: "{{ undefined_here }}"'
     assert "kube-proxy" not in run(ipvs_only, "k8n-has-kubelet")
