@@ -158,5 +158,6 @@
   - file: "Name,IP Address,IPv4 Address\na,10.0.0.4/31,10.0.0.4/31\nb,10.0.0.6/24,10.0.0.6/24"
     hosts: a=10.0.0.4 b=10.0.0.6
 0.5.0:
-  - file: "ID  NAME  STATUS   IPV4      IPV6\n1   a     running  10.0.0.4  2001:db8:1::/64\n2   b     running  10.0.0.5  2001:db8:2::/64"
+  - file: "ID  NAME  STATUS   IPV4      IPV6\n1   a     running  10.0.0.4  2001:db8:1::/64\n\
+      2   b     running  10.0.0.5  2001:db8:2::/64"
     hosts: a=10.0.0.4 b=10.0.0.5
