@@ -83,6 +83,8 @@ class ControllerAction(ActionBase):
     _supports_check_mode = True
 
     spec: ClassVar[dict[str, Any]] = {}
+    # Whether an action that contacts its host fails only with a refusal, which the hosts' logs would not explain.
+    only_refuses: ClassVar[bool] = False
     # Whether the action's variables include host facts. Needed to evaluate variables as Kubespray will see them.
     sees_facts: ClassVar[bool] = False
     # The names of the options whose value is an earlier task's result, or the name of its registered variable (see

@@ -40,7 +40,7 @@ def attempt(trial: Mapping[str, Any], bin_dir: str) -> dict[str, str]:
         if not source:
             raise _UnavailableError("the location of the binary is not known before the run")
         binary = (
-            _downloaded(source, bin_dir)
+            _downloaded(_download_or_installed(trial, bin_dir), bin_dir)
             if source.startswith("/")
             else _in_image(trial["component"], source, bin_dir)
         )
@@ -77,6 +77,17 @@ def _output(*argv: str) -> str:
     if timed_out(done) or done["rc"] < 0 or done["rc"] in _NOT_STARTED:
         raise AskError(f"exit status {done['rc']}: {done['stderr'][-200:] or 'no output'}")
     return f"{done['stdout']}\n{done['stderr']}"
+
+
+def _download_or_installed(trial: Mapping[str, Any], bin_dir: str) -> str:
+    """Return the path of the download. If a reboot has deleted it, the installed binary of that version will do."""
+    download, installed = str(trial["source"]), f"{bin_dir}/{trial['component']}"
+    if os.path.exists(download):
+        return download
+    with suppress(AskError):
+        if f"v{trial.get('version')}" in _output(installed, "--version").split():
+            return installed
+    return download
 
 
 @contextmanager

@@ -84,8 +84,8 @@ class FailedRun:
         is_ours = _OURS in Path(path).resolve().parents
         if is_ignored or has_rescue(result._task) or not (is_ours or quiet.of_kubespray(path)):
             return
-        # Our tasks on the control node fail with a refusal, which has its own explanation.
-        if is_ours and not _runs_on_host(result._task):
+        # A refusal has its own explanation.
+        if is_ours and _only_refuses(result._task):
             return
         self._first = self._first or result
         self._hosts += [str(result._task_fields.get("delegate_to") or ""), result._host.name]
@@ -163,9 +163,17 @@ class FailedRun:
             return child.read(reports).get(KIND, {})
 
 
+def _action(failed: Any) -> Any:
+    return action_loader.get(failed.action, class_only=True, collection_list=failed.collections)
+
+
 def _runs_on_host(failed: Any) -> bool:
-    action = action_loader.get(failed.action, class_only=True, collection_list=failed.collections)
-    return bool(getattr(action, "_requires_connection", True))
+    return bool(getattr(_action(failed), "_requires_connection", True))
+
+
+def _only_refuses(failed: Any) -> bool:
+    """Return whether this task of the collection is a guard, or runs on the control node."""
+    return not _runs_on_host(failed) or getattr(_action(failed), "only_refuses", False)
 
 
 def _mentions(text: str, evidence: records.Evidence) -> bool:

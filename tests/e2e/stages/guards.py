@@ -15,6 +15,8 @@ from _kubernetes import kubectl
 
 from .maintenance import UPGRADE
 
+UNPROTECTED = "this run applies changed settings to all its hosts at once"
+
 
 def guards(cluster):
     _the_binaries_reject_arguments_before_anything_changes(cluster)
@@ -28,8 +30,13 @@ def _the_binaries_reject_arguments_before_anything_changes(cluster):
         "kube_kubeadm_apiserver_extra_args": {"insecure-port": 0, "event-ttl": "1h"},
         "kube_apiserver_enable_admission_plugins": ["NodeRestriction", "PodSecurityPolicy"],
     }
+    # Simulate a reboot, which clears Kubespray's download directory.
+    for host in cluster.hosts:
+        cluster.said(host, "rm -rf /tmp/releases")
     ran = cluster.run(*UPGRADE, "--tags", "kubelet", "-e", json.dumps(wrong))
     assert ran.code
+    assert UNPROTECTED in ran.output
+    assert "ERRORS ON THE HOSTS" not in ran.output
     for text in (
         "gate: DynamicKubeletConfig",
         "args: --insecure-port.",
@@ -45,10 +52,11 @@ def _a_second_container_runtime_is_not_uninstalled(cluster):
     cluster.said(SECOND, "systemd-run --unit docker sleep infinity")
     refused = cluster.run(*command)
     assert refused.code
+    assert "ABOUT THE FAILED TASK" not in refused.output
     assert cluster.said(SECOND, "systemctl is-active docker") == "active"
     (fix,) = printed(refused.output)
     cluster.run_printed(fix.where, fix.line)
-    well(cluster.run(*command))
+    assert UNPROTECTED not in well(cluster.run(*command))
 
 
 def _the_secrets_of_cert_manager_survive(cluster):

@@ -31,6 +31,7 @@ class ActionModule(ControllerAction):
     """Run the argument_guard module with the arguments from plugin_utils/_kubespray/settings/arguments."""
 
     _requires_connection = True
+    only_refuses = True
     spec: ClassVar = PROGRAMS
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:

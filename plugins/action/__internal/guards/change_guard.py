@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
@@ -16,7 +17,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.history import History
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard, text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import STEP
@@ -52,12 +56,7 @@ class ActionModule(ControllerAction):
             )
         for line in guard.confirmations(risks, confirmed):
             say(line)
-        if (
-            before
-            and history
-            and STEP not in os.environ
-            and (changed := history.changed(before.hosts))
-        ):
+        if STEP not in os.environ and history and (changed := _changed(view, history)):
             say(
                 Fix(
                     f"\nWARNING: this run applies changed settings to all its hosts at once, and nothing is rolled "
@@ -66,3 +65,12 @@ class ActionModule(ControllerAction):
                 )
             )
         return {"confirmed": sorted({risk.variable for risk in risks})}
+
+
+def _changed(view: RunView, history: History) -> list[str]:
+    """Return the changed settings, except those that deployed.json records, because settings.json never has them."""
+    record = None
+    with suppress(StateError):
+        record = deployed.STATE.read(view.directory) if view.directory else None
+    fixed = record.settings if record else ()
+    return [name for name in history.changed(history.recorded.hosts) if name not in fixed]

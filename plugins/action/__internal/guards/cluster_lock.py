@@ -34,6 +34,7 @@ class ActionModule(ControllerAction):
     """Action plugin whose logic is in plugin_utils/_execution/lock."""
 
     _requires_connection = True
+    only_refuses = True
     spec: ClassVar = {
         "state": {
             "type": "str",

@@ -22,6 +22,7 @@ class ActionModule(ControllerAction):
     """Action plugin whose logic is in plugin_utils/_lifecycle/risks/cert_manager."""
 
     _requires_connection = True
+    only_refuses = True
     spec: ClassVar = LOGIN
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -20,6 +20,7 @@ class ActionModule(ControllerAction):
     """Action plugin whose logic is in plugin_utils/_lifecycle/risks/runtimes."""
 
     _requires_connection = True
+    only_refuses = True
     spec: ClassVar = {
         runtimes.MANAGER: {"type": "str", "default": "containerd"},
         runtimes.RUNC: {"type": "str", "default": "runc"},

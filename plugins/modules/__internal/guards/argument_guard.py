@@ -14,6 +14,7 @@ author:
 description:
   - Fails if the downloaded kubelet, or a control plane image in containerd, rejects a feature gate, a flag or an
     admission plugin of this host's variables. It needs C(become).
+  - Without a download, it uses the installed kubelet if that has the same version.
   - On an installed node, it also fails if a binary is present but cannot be run, unless C(k8n_confirm) names the
     variable.
 extends_documentation_fragment:

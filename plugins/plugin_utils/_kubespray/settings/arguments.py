@@ -57,6 +57,7 @@ def arguments_to_test(values: Values) -> Iterator[dict[str, Any]]:
                 yield {
                     "component": component,
                     "source": source,
+                    "version": values.text("kube_version"),
                     "variable": variable,
                     "kind": kind,
                     "names": names,

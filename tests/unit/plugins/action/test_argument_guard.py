@@ -69,6 +69,19 @@ def test_missing_binary_is_unavailable(tmp_path, source, reason):
     assert tried(source, tmp_path, "gone") == {"unavailable": reason}
 
 
+@pytest.mark.parametrize(
+    ("version", "outcome"),
+    [
+        ("1.35.4", {"rejected": "--gone"}),
+        ("1.35", {"unavailable": "/no/kubelet is not downloaded yet"}),
+        ("1.36.0", {"unavailable": "/no/kubelet is not downloaded yet"}),
+    ],
+)
+def test_installed_kubelet_of_the_same_version_replaces_the_download(kubelet, version, outcome):
+    trial = {"component": "kubelet", "source": "/no/kubelet", "kind": "flags", "names": ["gone"]}
+    assert attempt({**trial, "version": version}, str(kubelet.parent)) == outcome
+
+
 def guard(folder: Path, kubelet: Path, installed: bool, *arguments: str, **more: object):
     """Run the guard locally, with a mock shell that looks for the kubelet's unit in `folder`."""
     kubespray_tree.install(folder)
