@@ -102,8 +102,12 @@ def has_restarted(cluster, hosts, since):
         leases = items(cluster, "-n kube-system lease/kube-scheduler lease/kube-controller-manager")
         return all(each["spec"]["renewTime"] > booted for each in leases)
 
+    def is_etcd_starting(host):
+        # If all members boot together, the last one's initial corruption check can outlast the start of the pods.
+        return cluster.on_host(host, "systemctl is-active etcd").stdout.strip() == "activating"
+
     pods = items(cluster, "pods -A -l app.kubernetes.io/name!=k8n-verify")
-    return all(map(is_back, pods)) and has_leaders()
+    return all(map(is_back, pods)) and has_leaders() and not any(map(is_etcd_starting, hosts))
 
 
 def whole(cluster: LabCluster) -> LabCluster:
