@@ -47,6 +47,8 @@ def evidence_of_hosts(cluster):
             second, f"sudo cp -p /root/kubelet {KUBELET} && sudo systemctl restart kubelet"
         )
         cluster.said(third, f"sudo cp -p /root/containerd {CONTAINERD}")
+    # A restarted kubelet reports its pods as not ready until it has probed them again.
+    well(cluster.run(*VERIFY, "-e", "k8n_verify_wait_seconds=120"))
     assert_ready(cluster)
 
 

@@ -71,7 +71,8 @@ def _the_secrets_of_cert_manager_survive(cluster):
         f"ansible-playbook k8n.cluster.kubespray -b -K --tags cert-manager {enabled}"
     )
     assert refused.code
-    well(cluster.paste(f"{printed(refused.output)[0].line} {enabled}"))
+    (fix,) = printed(refused.output.partition("REFUSED: ")[2])
+    well(cluster.paste(f"{fix.line} {enabled}"))
     assert "company-ca" in kubectl(cluster, "get secrets -n cert-manager")
     assert "cert-manager" in kubectl(cluster, "get deployments -n cert-manager")
     kubectl(cluster, "delete --ignore-not-found -f /etc/kubernetes/addons/cert_manager")
