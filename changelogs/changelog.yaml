@@ -443,7 +443,8 @@ releases:
           be inspected, where Kubespray could have created a new CA, and before it
           would drain a host of a cluster that is gone.
         - kubespray - tests flags and feature gates also if the download directory
-          is mounted ``noexec``. If that test cannot run on an installed node, the
+          is mounted ``noexec`` or was cleared by a reboot.
+          If that test cannot run on an installed node, the
           run stops unless ``k8n_confirm`` names the variable.
         - playbooks - an import is skipped if ``--limit`` or ``--tags`` selects nothing
           of the cluster.
@@ -507,4 +508,4 @@ releases:
         \ or \"To resume\".\n"
     fragments:
       - 0.5.0.yml
-    release_date: '2027-01-04'
+    release_date: '2027-01-05'
