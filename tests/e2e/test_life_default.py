@@ -35,7 +35,7 @@ STAGES = [
     Stage(recovery.lost_control_plane),
     Stage(workers.add_used_worker),
     Stage(workers.remove_worker),
-    Stage(settings.leftovers),
+    Stage(settings.leftovers, branch=True),
     Stage(settings.leftover_objects),
     Stage(settings.narrow_settings),
     Stage(rollback.bad_api_server_setting),
