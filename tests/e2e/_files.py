@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 import io
 import tarfile
+import zlib
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -137,5 +138,8 @@ def _tarball(contents: Mapping[str, bytes], folder: str) -> bytes:
         for name, content in sorted(contents.items()):
             member = tarfile.TarInfo(f"{folder}{name}")
             member.mode, member.size = 0o755, len(content)
+            # Checkpoints compare files by size and time, and two versions of a program can have the same size. So
+            # derive a past time from the content.
+            member.mtime = zlib.crc32(content) >> 2
             tar.addfile(member, io.BytesIO(content))
     return buffer.getvalue()
