@@ -430,6 +430,8 @@ releases:
       bugfixes:
         - adopt, plan - no longer suggest a control plane flag without the volume
           for its path, which stopped the API server.
+        - apply - a removed host is reached with the SSH settings that ``vars`` gives
+          its zone or network.
         - apply - after a restore in the middle of an upgrade, kubeadm runs again
           on the control plane.
         - apply - fails if an earlier apply is unfinished and the cluster is unhealthy,

@@ -311,7 +311,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Constructable
 from ansible.utils.vars import load_extra_vars
 from ansible.vars.plugins import get_vars_from_path
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waivers as _waivers
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import other_sources
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import leaving, other_sources
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.cluster import build_cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.given import BASTION
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import IpListError
@@ -386,6 +386,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
             self._fill(cluster)
             for warning in filter(None, (*cluster.warnings, self._reach_of_all(cluster, path))):
                 self.display.warning(warning)
+            self._add_departing(written, folder)
         except (IpListError, AnsibleError) as e:
             message = f"Cannot build the inventory from {Path(path).name}: {e}"
             if "\n" in message and not _SHOWS_LINES:
@@ -398,19 +399,26 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         if not cluster.given:
             return ""
         own = {BASTION, *C.LOCALHOST, *(host.name for host in cluster.hosts)}
-        sources = context.CLIARGS.get("inventory") or ()
+        sources = [each for each in _sources() if not leaving.is_file(each, Path(path).parent)]
         return other_sources.warning(
             Path(path).name,
             list(cluster.given),
             [name for name in self.inventory.hosts if name not in own],
             other_sources.read_later(
                 path,
-                [sources] if isinstance(sources, str) else sources,
+                sources,
                 C.INVENTORY_IGNORE_EXTS,
                 C.INVENTORY_IGNORE_PATTERNS,
             ),
             all("ip" in host.variables for host in cluster.hosts),
         )
+
+    def _add_departing(self, written: Mapping[str, Any], folder: Path) -> None:
+        """While apply removes a host, keep the SSH settings that it had in `vars`."""
+        for name, variables in leaving.connection_variables(written, folder, _sources()).items():
+            self.inventory.add_host(name, group="all")
+            for key, value in variables.items():
+                self.inventory.set_variable(name, key, value)
 
     def _even_waived(self, folder: Path) -> bool:
         """Whether a waiver that is valid today accepts an even number of etcd members."""
@@ -514,6 +522,11 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
             self._set_composite_vars(self.get_option("compose"), variables, host.name, strict)
             self._add_host_to_composed_groups(self.get_option("groups"), {}, host.name, strict)
             self._add_host_to_keyed_groups(self.get_option("keyed_groups"), {}, host.name, strict)
+
+
+def _sources() -> list[str]:
+    sources = context.CLIARGS.get("inventory") or ()
+    return [sources] if isinstance(sources, str) else [*sources]
 
 
 @lru_cache(maxsize=1024)  # each host's address is passed three times, and a zone name once per host

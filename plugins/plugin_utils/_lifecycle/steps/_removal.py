@@ -21,6 +21,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 )
 
 from ..._checks.commands import playbook
+from ..._inventory import leaving
 from ..._inventory.deployed import FILE
 from ..._live.addresses import hosts_of, normal
 from ..._live.nodes import Node
@@ -32,8 +33,6 @@ from ..playbooks import BALANCERS, FACTS, KUBESPRAY, Command
 from ..step import Step
 from ._nodes import NodeStep
 
-# An extra inventory of the departing hosts, because Kubespray can remove only hosts that it knows.
-LEAVING = Path(".k8n") / "leaving.yml"
 _BALANCERS = f"ansible-playbook k8n.cluster.kubespray -b --tags {BALANCERS}"
 
 
@@ -63,14 +62,14 @@ class Removal(NodeStep):
         )
 
     def files(self) -> Mapping[Path, str]:
-        return {LEAVING: _inventory(self)}
+        return {leaving.FILE: _inventory(self)}
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         if self.control_plane:
             yield step_runs.snapshot(self)
         if self.resets_hosts:
             yield from step_runs.on_all_hosts(FACTS, self.dead)
-        inventories = [*context.inventories, str(context.folder / LEAVING)]
+        inventories = [*context.inventories, str(context.folder / leaving.FILE)]
         yield [
             *step_runs.kubespray(self, *self.hosts),
             *(part for each in inventories for part in ("-i", each)),

@@ -22,6 +22,8 @@ from ansible.plugins.loader import fragment_loader
 from ansible.utils.plugin_docs import get_docstring
 from ansible_collections.k8n.cluster.plugins.inventory import ip_list
 from ansible_collections.k8n.cluster.plugins.inventory.ip_list import EXAMPLES, InventoryModule
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed, leaving
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps._removal import Removal
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 Ansible = Callable[..., subprocess.CompletedProcess[str]]
@@ -515,6 +517,55 @@ def test_variables_for_all_cause_a_warning_if_they_reach_other_sources(
     assert [warned in each for each in warnings] == [True] * bool(warned)
     owner = inventory.groups["all"] if key == "all" else inventory.hosts["a"]
     assert owner.vars["ansible_user"] == "me"
+
+
+def removing(folder: Path, name: str) -> Path:
+    """Record the deployed hosts a, b and c, and write the inventory that apply uses to remove one of them."""
+    a, b, c = (deployed.Member(each, f"10.1.1.{number}") for number, each in enumerate("abc", 1))
+    (folder / ".k8n").mkdir()
+    (folder / deployed.FILE).write_text(deployed.Deployed((a,), (a,), "all", (a, b, c)).text())
+    step = Removal((name,), "remove_node", {}, {name: f"{name}.example.com"})
+    (folder / leaving.FILE).write_text(step.files()[leaving.FILE])
+    return folder / leaving.FILE
+
+
+@pytest.mark.parametrize(
+    ("key", "user"),
+    [
+        ("all", "me"),
+        ("0.0.0.0/0", "me"),
+        ("10.1.1.0/24", "me"),
+        ("10.1.1.1-2", "me"),
+        ("rack1", "me"),
+        ("10.1.1.1", None),
+        ("a", None),
+    ],
+)
+def test_a_departing_host_keeps_the_ssh_settings_of_its_address(
+    tmp_path: Path, ansible: Ansible, key: str, user: str | None
+) -> None:
+    path = source(
+        tmp_path,
+        f"nodes: a,10.1.1.1\nzones: {{rack1: 10.1.1.0/24}}\nvars: {{{key}: {{ansible_user: me}}}}",
+    )
+    ran = ansible("inventory", "-i", path, "-i", removing(tmp_path, "b"), "--list")
+    listed = json.loads(ran.stdout)
+    assert listed["_meta"]["hostvars"]["b"].get("ansible_user") == user
+    assert listed["_meta"]["hostvars"].keys() == {"a", "b"}
+    assert listed["kube_node"]["hosts"] == ["a", "b"]
+    assert "also affects" not in " ".join(ran.stderr.split())
+
+
+@pytest.mark.parametrize("damage", [None, "", "[]", '{"k8s_cluster": {}}'])
+def test_an_unused_or_damaged_inventory_of_departing_hosts_adds_no_host(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, damage: str | None
+) -> None:
+    path = source(tmp_path, "nodes: a,10.1.1.1\nvars: {0.0.0.0/0: {ansible_user: me}}")
+    file = removing(tmp_path, "b")
+    if damage is not None:
+        file.write_text(damage)
+        monkeypatch.setattr(ip_list.context, "CLIARGS", {"inventory": (str(path), str(file))})
+    assert [*parse(path).hosts] == ["a"]
 
 
 def test_variables_for_the_whole_ipv6_network_reach_every_cluster_host(tmp_path: Path) -> None:
