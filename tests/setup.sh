@@ -2,13 +2,15 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Prepares a Debian 12 or 13 machine for `make demo` and `make test`: system packages, a venv with pinned requirements,
-# and Kubespray. Kubespray's repository comes from $K8N_KUBESPRAY_CHECKOUT, ~/.ansible/kubespray/git or GitHub. Its
-# collection is installed from that repository, unless the user's collections path has it. A second run changes nothing.
+# and Kubespray. Kubespray's repository comes from $K8N_KUBESPRAY_CHECKOUT, ~/.ansible/kubespray/git or GitHub. The
+# default release is installed from that repository as a collection. A second run changes nothing.
 set -eu
 cd "$(dirname "$0")/.."
 venv=.venv
 requirements=tests/requirements/controller.txt
-version=$(sed -n 's/^TESTED_VERSION = "\(.*\)"/\1/p' plugins/plugin_utils/_kubespray/collection.py)
+version=$(sed -n 's/^DEFAULT_VERSION = "\(.*\)"/\1/p' plugins/plugin_utils/_kubespray/collection.py)
+# The commit of NAME@COMMIT, or the tag.
+version=${version#*@}
 checkout=${K8N_KUBESPRAY_CHECKOUT:-}
 
 say() { printf 'setup: %s\n' "$*"; }
@@ -43,7 +45,7 @@ ln -sfn "$PWD" .cache/collections/ansible_collections/k8n/cluster
 repository=.cache/kubespray.git
 if [ -n "$checkout" ]; then
   git -C "$checkout" rev-parse -q --verify "$version^{commit}" > /dev/null 2> .cache/kubespray-git.log ||
-    die "K8N_KUBESPRAY_CHECKOUT is '$checkout', expected a git checkout of Kubespray with the tag $version. \
+    die "K8N_KUBESPRAY_CHECKOUT is '$checkout', expected a git checkout of Kubespray that has $version. \
 $(tail -n 1 .cache/kubespray-git.log)"
   [ -L $repository ] || rm -rf $repository
   ln -sfn "$(realpath "$checkout")" $repository
@@ -63,12 +65,11 @@ elif [ ! -d $repository ]; then
   fi
 fi
 
-for collections in "$HOME/.ansible/collections" /usr/share/ansible/collections .cache/collections; do
-  if [ -d "$collections/ansible_collections/kubernetes_sigs/kubespray" ]; then
-    exit 0
-  fi
-done
-[ -d $repository ] || exit 0
+# This copy comes first in the tests' collections path, so they never use another release that the user has installed.
+installed=.cache/collections/ansible_collections/kubernetes_sigs/kubespray
+if [ ! -d $repository ] || { [ -d $installed ] && grep -qsxF "$version" .cache/kubespray.version; }; then
+  exit 0
+fi
 say "installing Kubespray $version from $(realpath $repository)"
 # Install into a temporary directory, because a partial copy would count as installed. Hide the user's collections,
 # because a broken one makes ansible-galaxy fail.
@@ -78,5 +79,7 @@ ANSIBLE_COLLECTIONS_PATH=$part PYTHONPATH='' "$venv/bin/ansible-galaxy" collecti
   "git+file://$(realpath $repository),$version" > .cache/kubespray-install.log 2>&1 ||
   die "ansible-galaxy could not install it: $(grep -v '^\[WARNING' .cache/kubespray-install.log | tail -n 1)"
 mkdir -p .cache/collections/ansible_collections/kubernetes_sigs
-mv "$part/ansible_collections/kubernetes_sigs/kubespray" .cache/collections/ansible_collections/kubernetes_sigs/
+rm -rf $installed
+mv "$part/ansible_collections/kubernetes_sigs/kubespray" $installed
+echo "$version" > .cache/kubespray.version
 rm -rf "$part"

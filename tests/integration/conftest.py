@@ -17,7 +17,7 @@ from typing import NoReturn
 
 import pytest
 from ansible.release import __version__ as CORE
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.collection import TESTED_CORE
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.collection import DEFAULT_CORE
 from ansible_collections.k8n.cluster.tests.sessions import _environment, _inherited
 
 ROOT = Path(__file__).resolve().parent.parent.parent
@@ -28,7 +28,7 @@ BUSY = ROOT / "tests" / "lab" / "busy.yml"
 KUBESPRAY = _environment.KUBESPRAY
 # True if the running ansible-core is the version that the tested Kubespray requires. `nox -s integration-core` runs
 # other versions.
-TESTED_CORE_RUNS = CORE.startswith(f"{TESTED_CORE}.")
+DEFAULT_CORE_RUNS = CORE.startswith(f"{DEFAULT_CORE}.")
 REPOSITORY = ROOT / ".cache" / "kubespray.git"
 
 _inherited.reset_process()

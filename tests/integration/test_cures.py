@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.k8n.cluster.tests.e2e._fixes import printed
-from conftest import TESTED_CORE_RUNS, run
+from conftest import DEFAULT_CORE_RUNS, run
 from cures import config, inventory, load, settings
 from cures import kubespray as needs
 from cures.cluster import CHECKS, Cluster, Found, command
@@ -96,7 +96,7 @@ def test_suggested_commands_install_and_repair_kubespray(tmp_path: Path, reposit
 
     # Find where the printed command installed Kubespray. If the running ansible-core is not the one Kubespray needs,
     # the command creates a cluster directory that is literally called NAME.
-    own = cluster.folder if TESTED_CORE_RUNS else cluster.folder / "NAME/.k8n/controller/current"
+    own = cluster.folder if DEFAULT_CORE_RUNS else cluster.folder / "NAME/.k8n/controller/current"
     installed = own / "collections" / needs.INSTALLED
     (installed / "meta" / "runtime.yml").write_text("requires_ansible: [")
     found = cluster.look()

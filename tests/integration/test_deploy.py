@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from conftest import LAB, ROOT, TESTED_CORE_RUNS, Ran, run
+from conftest import DEFAULT_CORE_RUNS, LAB, ROOT, Ran, run
 
 DEMO = ROOT / "tests" / "demo" / "demo.py"
 WORK = ROOT / ".demo"
@@ -222,7 +222,7 @@ def test_missing_kubespray_is_reported_before_any_host_is_contacted(tmp_path: Pa
     )
     assert (
         "ansible-galaxy collection install --force --no-deps git+https://"
-        if TESTED_CORE_RUNS
+        if DEFAULT_CORE_RUNS
         else "on the control node:\n  ansible-playbook k8n.cluster.controller -e k8n_dir=NAME"
     ) in ran.output
 

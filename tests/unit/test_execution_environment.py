@@ -18,5 +18,5 @@ def test_execution_environment_pins_the_tested_kubespray_version() -> None:
     _ours, kubespray = yaml.safe_load(text)["dependencies"]["galaxy"]["collections"]
     assert (kubespray["name"], kubespray["version"]) == (
         collection.SOURCE,
-        collection.TESTED_VERSION,
+        collection.DEFAULT_VERSION,
     )

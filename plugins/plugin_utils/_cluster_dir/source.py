@@ -28,7 +28,7 @@ CURRENT = Path(".k8n") / "controller" / "current" / "kubespray"
 _VERSION = "kubespray_version"
 _SOURCE = "k8n_kubespray_source"
 _HOW = (
-    f"Set {_VERSION}=TAG (such as {_VERSION}={collection.TESTED_VERSION}) or {_VERSION}=PATH (a "
+    f"Set {_VERSION}=TAG (such as {_VERSION}={collection.DEFAULT_VERSION}) or {_VERSION}=PATH (a "
     f"Kubespray checkout), or run k8n.cluster.controller first."
 )
 

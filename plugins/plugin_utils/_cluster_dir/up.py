@@ -74,7 +74,7 @@ def needs_controller(
     inside = (path / source.CURRENT).is_dir()
     if installed and not is_usable and not inside:
         # Without kubespray_version, controller installs the tested release. Ask before replacing another one.
-        return True if wanted or f"v{installed}" == collection.TESTED_VERSION else None
+        return True if wanted or f"v{installed}" == collection.DEFAULT_VERSION else None
     if wanted in ("", "installed"):
         return False if inside or installed or wanted else None
     return inside or installed is None or wanted != f"v{installed}"
@@ -89,7 +89,7 @@ def lacking(installed: str | None) -> str:
 
 def no_kubespray(path: Path, installed: str | None = None) -> str:
     """Return the error message for a missing or unusable Kubespray if there is no terminal to prompt on."""
-    version = "installed" if installed else collection.TESTED_VERSION
+    version = "installed" if installed else collection.DEFAULT_VERSION
     return (
         f"{lacking(installed)} Set kubespray_version={version} (or another tag, branch "
         f"or checkout path) to install it into {path} with its dependencies."

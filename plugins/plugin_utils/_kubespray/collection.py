@@ -39,10 +39,18 @@ COLLECTION = "kubernetes_sigs.kubespray"
 # The variable that disables Kubespray's checks.
 SWITCH = "ignore_assert_errors"
 SOURCE = "https://github.com/kubernetes-sigs/kubespray.git"
-# The version that the controller role installs by default. Requirements are always read from the installed Kubespray.
-TESTED_VERSION = "v2.31.0"
-# The ansible-core that TESTED_VERSION requires. Used in advice when no Kubespray is installed.
-TESTED_CORE = "2.18"
+# The kubespray_version of a new cluster. This commit fixes faults of v2.32.0 that no variable avoids; a tag replaces it
+# when upstream has one. Requirements are always read from the installed Kubespray.
+DEFAULT_VERSION = "release-2.32@dbaabc563a8eedea4d88e6715f0616592c2d41a7"
+# The supported releases, oldest first: the version in Kubespray's galaxy.yml, and the kubespray_version that selects it.
+SUPPORTED = {
+    "2.30.0": "v2.30.0",
+    "2.31.0": "v2.31.0",
+    "2.32.0": "v2.32.0",
+    "2.32.1": DEFAULT_VERSION,
+}
+# The ansible-core that DEFAULT_VERSION requires. Used in advice when no Kubespray is installed.
+DEFAULT_CORE = "2.19"
 # A tag or branch name, limited to characters that a shell does not interpret and git does not parse as an option.
 REF = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_./+-]*")
 # NAME@COMMIT: a tag or branch pinned to a full commit hash.
@@ -87,6 +95,12 @@ def pinned(version: str) -> tuple[str, str]:
     """Split NAME@COMMIT into the tag or branch name and the commit. The commit is "" if none is given."""
     found = _PINNED.fullmatch(version)
     return (found["name"], found["commit"]) if found else (version, "")
+
+
+def revision(version: str) -> str:
+    """Return the git revision that a kubespray_version selects: the commit if it is pinned, otherwise the name."""
+    name, commit = pinned(version)
+    return commit or name
 
 
 def find(collection: str = COLLECTION) -> Path | None:
@@ -227,7 +241,7 @@ def pip_install(packages: str) -> str:
 def _has_tested_core() -> bool:
     """Return whether the current Python has the ansible-core version that the tested Kubespray requires."""
     try:
-        return importlib.metadata.version("ansible-core").startswith(f"{TESTED_CORE}.")
+        return importlib.metadata.version("ansible-core").startswith(f"{DEFAULT_CORE}.")
     except importlib.metadata.PackageNotFoundError:
         return False
 
@@ -242,7 +256,7 @@ def install_command() -> str:
         return IN_A_VENV
     return (
         f"{pip_install('distlib')} && "
-        f"ansible-galaxy collection install --force --no-deps git+{SOURCE},{TESTED_VERSION}"
+        f"ansible-galaxy collection install --force --no-deps git+{SOURCE},{revision(DEFAULT_VERSION)}"
     )
 
 

@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements.f
     FORMATS,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.collection import (
-    TESTED_VERSION,
+    DEFAULT_VERSION,
 )
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import REPOSITORY, needs_tags
 
@@ -27,7 +27,7 @@ VARIABLES, REQUIREMENTS = (
     for name in ("variables.yml", "prerequisites.yml")
 )
 PATTERNS = [name for row in VARIABLES for name in row["variables"].split()]
-TAG = f"v{TESTED_VERSION.removeprefix('v')}"
+TAG = f"v{DEFAULT_VERSION.removeprefix('v')}"
 ASSIGNMENT = re.compile(r"^(?:#+ ?)?([a-z]\w*_\w+|searchdomains):(?: +(.*))?$", re.MULTILINE)
 BY_NAME = re.compile(
     r"(?:addr|address|_ip|cidr|subnet|gateway|host|server|_proxy|name|namespace|domain|zone|interface|iface|sourceif"

@@ -152,7 +152,7 @@ class ActionModule(ControllerAction):
         kubespray = tried(
             lambda: source.choose(
                 arguments["kubespray_version"]
-                or ("" if arguments["sample"] else collection.TESTED_VERSION),
+                or ("" if arguments["sample"] else collection.DEFAULT_VERSION),
                 arguments["kubespray_source"],
                 place,
                 collection.find(),

@@ -135,7 +135,7 @@ class ActionModule(ControllerAction):
         return answer
 
     def _install(self, path: Path, installed: str | None) -> bool:
-        question = f"{up.lacking(installed)} Install {collection.TESTED_VERSION} and its dependencies into {path}?"
+        question = f"{up.lacking(installed)} Install {collection.DEFAULT_VERSION} and its dependencies into {path}?"
         if not terminal.agreed(display, question, default=True):
             raise RefusedError("", up.no_kubespray(path, installed))
         return True

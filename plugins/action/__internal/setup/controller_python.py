@@ -44,7 +44,7 @@ class ActionModule(ControllerAction):
             # The full error advises reinstalling Kubespray, which makes no sense for a copy that this run deletes.
             # exc.why has only the cause.
             raise RefusedError(
-                f"{exc.why} Choose another kubespray_version, such as {collection.TESTED_VERSION}.",
+                f"{exc.why} Choose another kubespray_version, such as {collection.DEFAULT_VERSION}.",
                 "This Kubespray version cannot be installed; see the error above.",
             ) from exc
         except pythons.PythonError as exc:

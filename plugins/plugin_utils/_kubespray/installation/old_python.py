@@ -23,14 +23,14 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     on_control_node,
 )
 
-from ..collection import TESTED_CORE
+from ..collection import DEFAULT_CORE
 from . import install_commands, pythons
 from .core_pythons import CORE_PYTHONS
 
 
 def refusal(oldest: int) -> Fix:
     """Return the error, with commands that install Ansible for Python 3.`oldest` or later."""
-    low, high = CORE_PYTHONS[TESTED_CORE]
+    low, high = CORE_PYTHONS[DEFAULT_CORE]
     installed = [
         python
         for python in pythons.on_this_machine(os.environ.get("PATH", ""))

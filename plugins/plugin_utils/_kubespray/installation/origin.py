@@ -76,7 +76,7 @@ def of_folder(folder: Path, kind: str = "path") -> Origin:
     except collection.KubesprayError as exc:
         raise OriginError(
             f"kubespray_version: {folder} is not a valid Kubespray checkout: {exc.why} Specify the directory that "
-            f"contains galaxy.yml, or a release, such as {collection.TESTED_VERSION}."
+            f"contains galaxy.yml, or a release, such as {collection.DEFAULT_VERSION}."
         ) from exc
     except OSError as exc:
         raise OriginError(f"kubespray_version: {folder} cannot be read: {exc}") from exc
@@ -89,7 +89,7 @@ def installed() -> Origin:
     if folder is None:
         raise OriginError(
             f"kubespray_version is '{INSTALLED}', but the collection {collection.COLLECTION} was not found in "
-            f"Ansible's collection paths. Specify a release instead, such as {collection.TESTED_VERSION}."
+            f"Ansible's collection paths. Specify a release instead, such as {collection.DEFAULT_VERSION}."
         )
     # A git checkout in the collection path is treated like any other directory.
     checkout = not (folder / "MANIFEST.json").is_file()
@@ -120,7 +120,7 @@ def name_mistakes(version: str) -> list[str]:
     if collection.REF.fullmatch(version):
         return []
     return [
-        f"kubespray_version is '{version}', which is not a tag ({collection.TESTED_VERSION}), a branch (master), a "
+        f"kubespray_version is '{version}', which is not a tag ({collection.DEFAULT_VERSION}), a branch (master), a "
         f"directory (/path/to/kubespray) or '{INSTALLED}'."
     ]
 

@@ -230,7 +230,7 @@ def requested_python(name: str) -> tuple[str, list[str]]:
 
 def _origin(wanted: Wanted, complete: list[Path], unfit: bool) -> Origin:
     """Resolve the Kubespray source. If `unfit` is true (invalid directory or proxy), do not use the network."""
-    version = wanted.version or collection.TESTED_VERSION
+    version = wanted.version or collection.DEFAULT_VERSION
     source = wanted.source or collection.SOURCE
     if version == origin.INSTALLED:
         return origin.installed()

@@ -38,7 +38,7 @@ _RELEASE = re.compile(r"(?:v|release-)(2\.([0-9]{1,3})(?:\.[0-9]+)?)")
 
 def expected(version: str) -> Kubespray | None:
     """Return the requirements of a kubespray_version without fetching it, or None if they are unknown."""
-    version = version or collection.TESTED_VERSION
+    version = version or collection.DEFAULT_VERSION
     if version == origin.INSTALLED or origin.is_folder(version):
         folder = collection.find() if version == origin.INSTALLED else os.path.expanduser(version)
         try:

@@ -14,4 +14,4 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import coll
 @pytest.fixture
 def tested_core(monkeypatch: pytest.MonkeyPatch) -> None:
     """Treat the running ansible-core as the version that the tested Kubespray requires."""
-    monkeypatch.setattr(collection, "TESTED_CORE", ".".join(CORE.split(".")[:2]))
+    monkeypatch.setattr(collection, "DEFAULT_CORE", ".".join(CORE.split(".")[:2]))

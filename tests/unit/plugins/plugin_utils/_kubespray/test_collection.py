@@ -133,10 +133,10 @@ def test_separate_venv_is_suggested_if_ansible_core_is_incompatible(
 @real_kubespray.needs_tags
 def test_tested_ansible_core_version_is_the_one_that_the_tested_kubespray_requires() -> None:
     runtime = subprocess.run(
-        ["git", "show", f"{collection.TESTED_VERSION}:meta/runtime.yml"],
+        ["git", "show", f"{collection.DEFAULT_VERSION}:meta/runtime.yml"],
         cwd=real_kubespray.REPOSITORY, capture_output=True, text=True, check=True,
     ).stdout  # fmt: skip
-    assert f">={collection.TESTED_CORE}." in runtime
+    assert f">={collection.DEFAULT_CORE}." in runtime
 
 
 def test_error_lists_the_missing_collections_and_python_libraries(installed: Path) -> None:

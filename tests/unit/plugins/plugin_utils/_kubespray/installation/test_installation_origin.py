@@ -85,7 +85,7 @@ def test_ref_names_are_not_treated_as_directories(version: str) -> None:
 @pytest.mark.parametrize("version", ["--upload-pack=x", "a b", "a;b", "-", "a\nb", "a:b", "v1^{}"])
 def test_ref_name_that_git_would_misinterpret_is_rejected(version: str) -> None:
     assert origin.name_mistakes(version) == [
-        f"kubespray_version is '{version}', which is not a tag ({collection.TESTED_VERSION}), a branch (master), a "
+        f"kubespray_version is '{version}', which is not a tag ({collection.DEFAULT_VERSION}), a branch (master), a "
         "directory (/path/to/kubespray) or 'installed'."
     ]
 
@@ -238,7 +238,7 @@ def test_kubespray_version_set_to_installed_fails_if_the_collection_is_missing(
         origin.installed()
     assert str(caught.value) == (
         "kubespray_version is 'installed', but the collection kubernetes_sigs.kubespray was not found in Ansible's "
-        f"collection paths. Specify a release instead, such as {collection.TESTED_VERSION}."
+        f"collection paths. Specify a release instead, such as {collection.DEFAULT_VERSION}."
     )
 
 

@@ -89,10 +89,10 @@ def test_kubespray_defaults_to_the_tested_version_from_github(
 
     def refs(source: str, proxy: str) -> dict[str, str]:
         asked.append(source)
-        return {f"refs/tags/{collection.TESTED_VERSION}": "a" * 40}
+        return {f"refs/tags/{collection.DEFAULT_VERSION}": "a" * 40}
 
     monkeypatch.setattr(origin, "remote_refs", refs)
-    assert make(tmp_path, "").origin.version == collection.TESTED_VERSION
+    assert make(tmp_path, "").origin.version == collection.DEFAULT_VERSION
     assert asked == [collection.SOURCE]
 
 

@@ -50,7 +50,7 @@ def programs(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     ("version", "window"),
     [
-        ("", f">={collection.TESTED_CORE}.0"),
+        ("", f">={collection.DEFAULT_CORE}.0"),
         ("v2.29.1", ">=2.17.0"),
         ("release-2.30", ">=2.17.0"),
         (f"v2.31.0@{'a' * 40}", ">=2.18.0"),
