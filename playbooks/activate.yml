@@ -33,7 +33,7 @@
       # another, and each host's only item is its own name.
       loop: ["{{ inventory_hostname }}"]
       when:
-        - k8n_step_settings.restart
+        - k8n_step_settings.restart is truthy
         - __k8n_stale.stale | length > 0
 
     - name: Update the API objects, and restart the DaemonSets that need it

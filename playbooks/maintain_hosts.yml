@@ -57,7 +57,7 @@
     - name: Confirm the drain
       ansible.builtin.pause:
         prompt: Ready to drain {{ ansible_play_hosts | join(', ') }}? Press Enter to continue
-      when: _k8n_host.confirms[0]
+      when: _k8n_host.confirms[0] is truthy
 
     - name: Pause before the drain
       ansible.builtin.pause:
@@ -86,7 +86,7 @@
         update_cache: true
         upgrade: dist
         lock_timeout: 300
-      when: _k8n_host.apt
+      when: _k8n_host.apt is truthy
 
     - name: Update the packages with dnf
       ansible.builtin.dnf:
@@ -96,7 +96,7 @@
         update_cache: true
         exclude: "{{ _k8n_maintain.exclude }}"
         lock_timeout: 300
-      when: _k8n_host.dnf
+      when: _k8n_host.dnf is truthy
 
     - name: Gather facts for the task file
       ansible.builtin.setup:
@@ -155,7 +155,7 @@
     - name: Confirm the uncordon
       ansible.builtin.pause:
         prompt: Ready to uncordon {{ ansible_play_hosts | join(', ') }}? Press Enter to continue
-      when: _k8n_host.confirms[1]
+      when: _k8n_host.confirms[1] is truthy
 
     - name: Pause before the uncordon
       ansible.builtin.pause:
@@ -225,6 +225,6 @@
 
     - name: Run the workload test
       ansible.builtin.import_tasks: tasks/workload.yml
-      when: _k8n_maintain.test | default(false)
+      when: _k8n_maintain.test | default(false) is truthy
 
     - *report

@@ -114,7 +114,7 @@
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
       become: true
       when:
-        - __k8n_deployed.upgrade | default(false)
+        - __k8n_deployed.upgrade | default(false) is truthy
         - "'kube_control_plane' in group_names"
       # Ignore an unreachable host: the plan reports the hosts whose API server metrics could not be read.
       ignore_unreachable: true

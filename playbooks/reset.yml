@@ -33,7 +33,7 @@
 # fail.
 - name: Take an etcd snapshot if requested
   ansible.builtin.import_playbook: k8n.cluster.snapshot
-  when: __k8n_reset.snapshot | default(false)
+  when: __k8n_reset.snapshot | default(false) is truthy
   # The value of __k8n_reset if the confirmation was skipped. It is set here rather than with a default() filter,
   # because this variable outranks any fact of the same name that an untrusted host returns.
   vars:
@@ -47,7 +47,7 @@
 - name: Reset the hosts with Kubespray
   ansible.builtin.import_playbook: "{{ lookup('k8n.cluster.kubespray_playbook', 'reset') }}"
   when:
-    - __k8n_reset.confirmed | default(false)
+    - __k8n_reset.confirmed | default(false) is truthy
     # Skip Kubespray's network_plugin/cni role. The reset of Flannel and kube-router runs it, and it would reinstall the
     # CNI plugins from a download that may be gone after a reboot.
     - ansible_role_name | default('') is not search('network_plugin/cni$')
@@ -71,11 +71,11 @@
   tasks:
     - name: Clean up the resolver
       ansible.builtin.import_tasks: tasks/reset_dns.yml
-      when: __k8n_reset.confirmed | default(false)
+      when: __k8n_reset.confirmed | default(false) is truthy
 
     - name: Clean up kube-proxy's rules
       ansible.builtin.import_tasks: tasks/reset_proxy.yml
-      when: __k8n_reset.confirmed | default(false)
+      when: __k8n_reset.confirmed | default(false) is truthy
 
 - name: Clear the recorded cluster state
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
@@ -96,7 +96,7 @@
         ansible_become: false
       run_once: true
       when:
-        - __k8n_reset.confirmed | default(false)
+        - __k8n_reset.confirmed | default(false) is truthy
         - ansible_play_hosts_all | difference(ansible_play_hosts) | length == 0
 
 - name: Unlock the cluster

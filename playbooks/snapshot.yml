@@ -30,7 +30,7 @@
     - name: Group the members by their state
       ansible.builtin.group_by:
         key: "_k8n_etcd_{{ 'serving' if __k8n_installed.etcd_leader else 'stored' }}"
-      when: __k8n_installed.etcd_data | default(false) and not __k8n_installed.etcd_damaged
+      when: __k8n_installed.etcd_data | default(false) is truthy and not __k8n_installed.etcd_damaged
       changed_when: false
 
 # Choose one host for the snapshot. Prefer an etcd member that has a leader, because it has the newest data, and among

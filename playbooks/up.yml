@@ -38,7 +38,7 @@
         controller_kubespray_source: "{{ k8n_kubespray_source | default('') }}"
         controller_ara: "{{ k8n_ara | default(false) }}"
         controller_download_python: "{{ __k8n_up.download_python }}"
-      when: __k8n_up.controller and not _k8n_hosts_first
+      when: __k8n_up.controller is truthy and not _k8n_hosts_first
 
     - name: Create or update the cluster directory
       ansible.builtin.import_role:
@@ -89,7 +89,7 @@
         apply:
           tags: [always]
       vars: *controller
-      when: _k8n_hosts_first
+      when: _k8n_hosts_first is truthy
 
     - name: Add Kubespray's sample to the cluster directory
       ansible.builtin.include_role:
@@ -101,7 +101,7 @@
         init_kubespray_source: "{{ k8n_kubespray_source | default('') }}"
         init_ara: "{{ k8n_ara | default(false) }}"
         init_goes_on: true
-      when: _k8n_hosts_first
+      when: _k8n_hosts_first is truthy
 
 # The deployment runs in a new ansible-playbook process, because Ansible reads ansible.cfg, the inventory and group_vars
 # only at startup. That process inherits this play's variables, so the play must not define any.

@@ -20,7 +20,7 @@
 
     - name: Test that the hosts run pods and carry traffic
       ansible.builtin.import_tasks: ../tasks/workload.yml
-      when: _k8n_change.test
+      when: _k8n_change.test is truthy
 
     - name: Evaluate the host results
       k8n.cluster.cluster_check:

@@ -85,7 +85,7 @@
     - name: Wait until the components stay up
       k8n.cluster.__internal.rollback.change_step:
         step: stable
-      when: _k8n_change.stable
+      when: _k8n_change.stable | length > 0
 
 - name: Return the node to service
   hosts: "{{ _k8n_change.drained | default('all:!all', true) }}"

@@ -35,5 +35,5 @@
       k8n.cluster.cluster_lock:
         state: idle
       when:
-        - __k8n_locked.resumes | default(false)
+        - __k8n_locked.resumes | default(false) is truthy
         - group_names | intersect(['k8s_cluster', 'kube_control_plane', 'kube_node', 'etcd', 'calico_rr']) | length > 0

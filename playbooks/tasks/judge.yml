@@ -106,7 +106,7 @@
 
 - name: Fetch the administrator's kubeconfig
   when:
-    - __k8n_whole.run.fetch_kubeconfig
+    - __k8n_whole.run.fetch_kubeconfig is truthy
     - __k8n_cluster.api_server is not none
   run_once: true
   vars:

@@ -42,7 +42,7 @@
     thresholds: "{{ __k8n_wanted.run.thresholds }}"
   register: __k8n_peers
   when:
-    - __k8n_wanted.run.between
+    - __k8n_wanted.run.between is truthy
     - not __k8n_wanted.run.batch
   run_once: true
 
@@ -65,7 +65,7 @@
   register: __k8n_mirror
   when:
     - not __k8n_wanted.run.batch
-    - (__k8n_settings.downloads | default({}, true)).offline | default(false)
+    - (__k8n_settings.downloads | default({}, true)).offline | default(false) is truthy
     - __k8n_compared.hosts | length > 0
     - __k8n_wanted.run.levels.mirror_file_wrong | default('') != 'off'
       or __k8n_wanted.run.levels.mirror_image_missing | default('') != 'off'

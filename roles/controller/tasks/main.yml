@@ -30,4 +30,4 @@
 
 - name: Activate the installation
   ansible.builtin.include_tasks: use.yml
-  when: __controller_plan.ready or not ansible_check_mode
+  when: __controller_plan.ready is truthy or not ansible_check_mode

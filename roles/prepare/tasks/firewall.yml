@@ -55,8 +55,8 @@
         name: "{{ prepare_firewall }}"
       register: __prepare_enabled
       throttle: 1
-      when: not __prepare_firewall.enabled or __prepare_firewall.unconfirmed
+      when: not __prepare_firewall.enabled or __prepare_firewall.unconfirmed is truthy
 
     - name: Confirm SSH access
       ansible.builtin.include_tasks: firewall_confirm.yml
-      when: __prepare_enabled.unconfirmed | default(false)
+      when: __prepare_enabled.unconfirmed | default(false) is truthy

@@ -173,8 +173,6 @@ def run(folder: Path, speed_ups: Sequence[str], arguments: Sequence[str]) -> tup
         "ANSIBLE_FORKS": "20",
         "ANSIBLE_INTERNAL_POLL_INTERVAL": "0.02",
         "ANSIBLE_DEPRECATION_WARNINGS": "false",
-        # Kubespray 2.31 has non-boolean conditionals, which ansible-core 2.19 otherwise rejects.
-        "ANSIBLE_ALLOW_BROKEN_CONDITIONALS": "true",
         "K8N_FACTS": str(folder / "facts.json"),
         "K8N_RESULTS": str(folder / "results"),
     }

@@ -187,7 +187,7 @@ def test_probe_results_are_passed_to_the_checks_and_the_report() -> None:
     assert report["checks"] == "{{ __k8n_wanted.run.levels }}"
     assert report["host_checks"] == "{{ __k8n_wanted.levels }}"
     assert given["k8n.cluster.peer_probe"]["when"] == [
-        "__k8n_wanted.run.between",
+        "__k8n_wanted.run.between is truthy",
         "not __k8n_wanted.run.batch",
     ]
     assert given["k8n.cluster.mirror_check"]["when"][0] == "not __k8n_wanted.run.batch"
@@ -336,7 +336,7 @@ def test_etcd_member_removal_runs_on_a_remaining_member(
 
 
 def test_reset_does_nothing_until_confirmed_with_the_cluster_name() -> None:
-    confirmed = "__k8n_reset.confirmed | default(false)"
+    confirmed = "__k8n_reset.confirmed | default(false) is truthy"
     _kubespray, ask, _lock, snapshot, audit, reset, dns, forget, _unlock = entries("reset")
     # The confirmation play needs the tag `always`, or `--tags reset` would skip it.
     assert ask["tags"] == ["always"]
