@@ -7,4 +7,5 @@ collections:
     version: main
   - name: https://github.com/kubernetes-sigs/kubespray.git
     type: git
-    version: v2.31.0
+    # A commit of the branch release-2.32, which fixes faults of v2.32.0.
+    version: dbaabc563a8eedea4d88e6715f0616592c2d41a7

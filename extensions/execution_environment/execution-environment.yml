@@ -11,7 +11,7 @@ dependencies:
   # The `ansible` version that Kubespray's requirements.txt pins. ansible-builder reads Kubespray's other Python
   # packages from that file.
   ansible_core:
-    package_pip: ansible==11.13.0
+    package_pip: ansible==12.3.0
   ansible_runner:
     package_pip: ansible-runner==2.4.3
   galaxy:
@@ -20,7 +20,7 @@ dependencies:
         type: dir
       - name: https://github.com/kubernetes-sigs/kubespray.git
         type: git
-        version: v2.31.0
+        version: dbaabc563a8eedea4d88e6715f0616592c2d41a7
   # As in Kubespray's own image: rsync copies downloads to the hosts, and sshpass allows SSH passwords.
   system:
     - rsync

@@ -18,11 +18,12 @@ from pathlib import Path
 from urllib.parse import quote, urlsplit
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from conftest import Ran, run
 from controller_run import activated, changed, controller, tasks_of_kubespray
 
 LOGIN = "me:s3cr/t"
-VERSION = "v2.31.0"
+BRANCH, COMMIT = collection.pinned(collection.DEFAULT_VERSION)
 BEHIND_A_PROXY = bool(os.environ.get("https_proxy") or os.environ.get("HTTPS_PROXY"))
 
 
@@ -94,11 +95,11 @@ def tree(directory: Path) -> dict[str, str]:
 def prod(
     proxy: Proxy, repository: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[tuple[Path, Ran]]:
-    """A cluster directory with the newest Kubespray and its dependencies, and the run that installed them."""
+    """A cluster directory with the default Kubespray and its dependencies, and the run that installed them."""
     directory = tmp_path_factory.mktemp("controller") / "my prod"
     ran = controller(
         directory, "-vvv",
-        kubespray_version=VERSION, k8n_kubespray_source=str(repository),
+        k8n_kubespray_source=str(repository),
         # If this machine is behind a proxy already, keep using that one.
         **({} if BEHIND_A_PROXY else {"controller_proxy": proxy.url}),
     )  # fmt: skip
@@ -113,6 +114,20 @@ def test_controller_playbook_prints_the_command_to_source_the_activate_script(
 ) -> None:
     directory, ran = prod
     assert f"\n. '{directory}/activate'\n" in ran.output
+
+
+def test_release_is_recorded_in_a_file_that_a_clone_installs_from(prod, repository, tmp_path):
+    directory, _ran = prod
+    core = activated(directory, "python -c 'import ansible.release as r; print(r.__version__)'")
+    text = (directory / "kubespray.cfg").read_text()
+    assert text.endswith(
+        f"release = {BRANCH}@{COMMIT}\nsource = {repository}\nansible_core = {core}"
+    )
+    (tmp_path / "kubespray.cfg").write_text(text.replace(f"{BRANCH}@{COMMIT}", "v2.31.0"))
+    ran = controller(tmp_path, "--check")
+    assert (
+        f"Kubespray v2.31.0 (tag, 1c9add489750) from {repository} will be installed" in ran.output
+    )
 
 
 def test_proxy_is_used_and_its_password_does_not_leak(prod: tuple[Path, Ran], proxy: Proxy) -> None:
@@ -151,7 +166,7 @@ def test_second_run_of_the_controller_playbook_changes_nothing(prod: tuple[Path,
     before = tree(directory)
     # Omit the proxy and the repository this time. They only say where to download from, so that must not cause a
     # reinstall.
-    again = controller(directory, kubespray_version=VERSION)
+    again = controller(directory)
     assert changed(again) == 0
     assert "Install the packages" not in again.tasks()
     assert tree(directory) == before
@@ -163,7 +178,7 @@ def test_installed_playbooks_pass_the_syntax_check_and_list_kubesprays_tasks(
 ) -> None:
     directory, _ran = prod
     said = tasks_of_kubespray(directory, playbook)
-    release = re.escape(str(directory / ".k8n" / "controller" / VERSION.replace("/", "-")))
+    release = re.escape(str(directory / ".k8n" / "controller" / BRANCH))
     assert re.search(
         rf"^playbook: {release}-\w+/collections/ansible_collections/k8n/cluster/playbooks/",
         said,
@@ -334,10 +349,10 @@ def test_kubespray_can_be_upgraded_in_the_same_directory_and_rolled_back_without
     activated(directory, "python -c 'import ara, django'")
 
     back = controller(directory, kubespray_version=old)
-    assert changed(back) == 1
+    assert changed(back) == 2, "the link and kubespray.cfg"
     assert current(directory) == first
     assert "Create the virtual environment" not in back.tasks()
-    assert changed(controller(directory, kubespray_version=old)) == 0
+    assert changed(controller(directory)) == 0
 
     # kubespray_version=installed selects the Kubespray collection that Ansible currently finds.
     said = activated(
@@ -346,6 +361,17 @@ def test_kubespray_can_be_upgraded_in_the_same_directory_and_rolled_back_without
     )
     assert "Kubespray 9.1.0 (installed, " in said
     assert not (tmp_path / "copy").exists()
+
+
+@pytest.mark.slow
+def test_clone_installs_the_committed_ansible_core(small, tmp_path):
+    (small / "requirements.txt").write_text("ansible-core~=2.18.0")
+    directory = tmp_path / "prod"
+    directory.mkdir(mode=0o700)
+    text = "[kubespray]\nrelease = v9.1.0\ndirectory = ../small\nansible_core = 2.18.19\n"
+    (directory / "kubespray.cfg").write_text(text)
+    assert "Kubespray 9.1.0, ansible-core 2.18.19," in controller(directory).output
+    assert (directory / "kubespray.cfg").read_text() == text
 
 
 def test_all_input_errors_are_reported_at_once_and_nothing_is_created(

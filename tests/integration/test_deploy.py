@@ -193,7 +193,7 @@ def test_a_waiver_of_an_unknown_check_is_refused() -> None:
     ran = even("k8n.cluster.audit", "-e", "k8n_waivers=even_etdc")
     assert ran.code == 2
     assert (
-        "- the extra variable k8n_waivers: Kubespray 2.31.0 has no check 'even_etdc'; did you mean even_etcd?"
+        "- the extra variable k8n_waivers: Kubespray 2.32.1 has no check 'even_etdc'; did you mean even_etcd?"
     ) in ran.output
 
 

@@ -79,7 +79,7 @@ def test_init_creates_the_files_and_prints_the_next_steps(
     top = {path.name for path in directory.iterdir()}
     assert top == {
         *(".gitignore", ".k8n", "ansible.cfg", "cluster.k8n.yml", "group_vars", "known_hosts"),
-        *("site.yml", "vault.example.yml"),
+        *("kubespray.cfg", "site.yml", "vault.example.yml"),
     }
 
 
@@ -335,12 +335,7 @@ def test_unknown_kubespray_version_is_reported(repository: Path, tmp_path: Path)
         k8n_kubespray_source=str(repository),
     )
     assert ran.code == 2
-    # The run fails before it fetches the whole repository.
-    assert "TASK [k8n.cluster.init : Fetch Kubespray v0.0.0]" not in ran.output
-    assert (
-        f"Kubespray v0.0.0 could not be fetched from file://{repository}. Nothing was written."
-        in ran.output
-    )
+    assert f"'v0.0.0', which is neither a tag nor a branch of {repository}." in ran.output
     assert list(tmp_path.iterdir()) == []
 
 

@@ -16,7 +16,6 @@ import pytest
 from conftest import KUBESPRAY, ROOT, Ran, run
 
 VERSION = "v2.31.0"
-EVERYWHERE = Path("/usr/share/ansible/collections")
 HINT = (
     "setup: Tests that need it will be skipped. To use a local git checkout: "
     "K8N_KUBESPRAY_CHECKOUT=/path/to/it make setup\n"
@@ -26,12 +25,12 @@ HINT = (
 @pytest.fixture
 def machine(tmp_path: Path) -> Path:
     """A directory that simulates a new machine: a minimal checkout of this collection, a venv, and an empty HOME."""
-    if (EVERYWHERE / KUBESPRAY).is_dir():
-        pytest.skip(f"Kubespray is in {EVERYWHERE}, so setup installs none")
     version = "plugins/plugin_utils/_kubespray/collection.py"
     for name in ("tests/setup.sh", "tests/venv.sh", "tests/requirements/controller.txt", version):
         (tmp_path / "k8n" / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, tmp_path / "k8n" / name)
+    # A fake checkout cannot have the commit of the default release.
+    (tmp_path / "k8n" / version).write_text(f'DEFAULT_VERSION = "branch@{VERSION}"\n')
     (tmp_path / "k8n" / ".venv").symlink_to(ROOT / ".venv")
     (tmp_path / "home").mkdir()
     return tmp_path
@@ -97,7 +96,7 @@ def test_invalid_k8n_kubespray_checkout_is_rejected(
     machine: Path, checkout: Callable[[str, str], Path]
 ) -> None:
     old = checkout("old", "v2.26.0")
-    wanted = f"expected a git checkout of Kubespray with the tag {VERSION}."
+    wanted = f"expected a git checkout of Kubespray that has {VERSION}."
     ran = setup(machine, K8N_KUBESPRAY_CHECKOUT=str(old))
     assert ran.code == 1
     assert f"setup: K8N_KUBESPRAY_CHECKOUT is '{old}', {wanted}" in ran.output
@@ -142,13 +141,13 @@ def test_failed_kubespray_fetch_prints_a_working_hint_to_use_a_local_checkout(
     assert found(machine) == ("mine", mine)
 
 
-def test_kubespray_in_the_users_collections_is_not_installed_again(machine: Path) -> None:
-    (machine / "home" / ".ansible" / "collections" / KUBESPRAY).mkdir(parents=True)
-    ran = setup(machine)
-    assert ran.code == 0
-    # The hint is still printed, because some tests also need Kubespray's git repository.
-    assert ran.output.endswith(HINT)
-    assert not (machine / "k8n" / ".cache" / "collections" / KUBESPRAY).exists()
+def test_new_default_release_replaces_the_installed_one(machine, checkout):
+    assert setup(machine, K8N_KUBESPRAY_CHECKOUT=str(checkout("old", VERSION))).code == 0
+    source = machine / "k8n/plugins/plugin_utils/_kubespray/collection.py"
+    source.write_text('DEFAULT_VERSION = "v2.32.0"\n')
+    new = checkout("new", "v2.32.0")
+    assert setup(machine, K8N_KUBESPRAY_CHECKOUT=str(new)).code == 0
+    assert found(machine) == ("new", new)
 
 
 # A noxfile whose session `outer` starts a second nox for the session with the skipped tests, as `make test` does.

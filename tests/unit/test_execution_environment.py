@@ -13,10 +13,10 @@ from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 DEFINITION = "extensions/execution_environment/execution-environment.yml"
 
 
-def test_execution_environment_pins_the_tested_kubespray_version() -> None:
+def test_execution_environment_pins_the_default_kubespray_version() -> None:
     text = (isolated_ansible.CHECKOUT / DEFINITION).read_text(encoding="utf-8")
     _ours, kubespray = yaml.safe_load(text)["dependencies"]["galaxy"]["collections"]
     assert (kubespray["name"], kubespray["version"]) == (
         collection.SOURCE,
-        collection.DEFAULT_VERSION,
+        collection.revision(collection.DEFAULT_VERSION),
     )

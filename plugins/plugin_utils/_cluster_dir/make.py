@@ -15,7 +15,7 @@ from pathlib import Path
 
 from .._kubespray import collection, variable_names
 from .._kubespray.collection import SAMPLE
-from . import host_keys, proxy_mode, record
+from . import host_keys, pin, proxy_mode, record
 from .mistakes import InitError, of_error
 from .plan import SAMPLE_FOLDER, Step, checksums, plan
 from .record import Record
@@ -27,8 +27,8 @@ class Made:
 
     steps: list[Step]
     record: Record
-    # The contents of known_hosts and init.json, by path. Unlike the files in `steps`, they are written even if the user
-    # has changed them.
+    # The contents of known_hosts, init.json and kubespray.cfg, by path. Unlike the files in `steps`, they are written
+    # even if the user has changed them.
     more: dict[str, bytes]
     changed: bool
     # The variables that Kubespray has removed since init last ran. `record.removed` also has those removed earlier.
@@ -44,16 +44,23 @@ def prepare(
     known_hosts: bytes,
     overwrite: Collection[str],
     is_up: bool = False,
+    release: pin.Pin | None = None,
 ) -> Made:
     """Compare the directory with the desired content, without writing. Raises InitError with all errors.
 
     `kubespray` is a checkout; if it is None, the sample group_vars are left unchanged. `files` are the other files to
-    write. `is_up` is true if k8n.cluster.up runs init.
+    write. `is_up` is true if k8n.cluster.up runs init. `release` is the Kubespray of the sample.
     """
     try:
-        return _prepare(directory, kubespray, files, known_hosts, overwrite, is_up)
+        made = _prepare(directory, kubespray, files, known_hosts, overwrite, is_up)
     except OSError as exc:
         raise of_error(exc) from exc
+    last = pin.read(directory)
+    is_selected = last and (not last.number or last.has_number(made.record.kubespray))
+    if not release or not release.release or is_selected or release == last:
+        return made
+    more = {**made.more, pin.FILE: pin.text(directory, release).encode()}
+    return replace(made, more=more, changed=True)
 
 
 def _prepare(

@@ -45,7 +45,7 @@ _NOT_IN_NFTABLES = (
 )  # fmt: skip
 # The variables that the login playbook reports if they are set.
 VARIABLES = (
-    MODE, "kube_network_plugin", "calico_nftable_mode", "kube_version", "kubespray_version",
+    MODE, "kube_network_plugin", "calico_nftable_mode", "kube_version",
     *_IPVS_VALUES, *_IPVS_FLAGS, *_REPLACEMENTS, *_NOT_IN_NFTABLES,
 )  # fmt: skip
 
@@ -84,7 +84,7 @@ def generated(text: str) -> str:
 def choose(answers: Sequence[Answer], earlier: str = "", kubespray: str = "") -> Choice:
     """Choose the mode for blank hosts.
 
-    `earlier` is the mode that an earlier run wrote. `kubespray` is the version of the directory's sample, if any.
+    `earlier` is the mode that an earlier run wrote. `kubespray` is the version of Kubespray, if it is known.
     """
     nodes = [each.variables for each in answers if each.is_node]
     for given in nodes:
@@ -101,6 +101,9 @@ def choose(answers: Sequence[Answer], earlier: str = "", kubespray: str = "") ->
     reasons += [reason for each in answers for reason in _host_against_nftables(each)]
     if reasons:
         return Choice("iptables", reasons[0])
+    # Only Calico's nftables data plane, which the user has turned on since, makes a retry leave iptables mode.
+    if earlier == "iptables" and not any(_is_on(given, "calico_nftable_mode") for given in nodes):
+        return Choice("iptables", "an earlier run chose it")
     return Choice("nftables", "the hosts and the network plugin support it")
 
 
@@ -119,13 +122,14 @@ def _settings_against_nftables(given: Mapping[str, str], kubespray: str) -> Iter
     for name in _NOT_IN_NFTABLES:
         if name in given:
             yield f"{name} has no effect in nftables mode"
-    if "kube_version" in given:
-        is_old = _version(given["kube_version"]) < _version(_KUBERNETES)
-    else:
-        # A branch, a path or the default release has no number here, and counts as old.
-        is_old = _version(kubespray or given.get("kubespray_version", "")) < _version(_KUBESPRAY)
     # Calico's nftables data plane leaves no alternative.
-    if is_old and plugin != "calico":
+    if plugin == "calico":
+        return
+    is_given = "kube_version" in given
+    found = _version(given["kube_version"] if is_given else kubespray)
+    if not found:
+        yield f"nftables mode needs Kubernetes {_KUBERNETES}, and the version is not known yet"
+    elif found < _version(_KUBERNETES if is_given else _KUBESPRAY):
         yield f"nftables mode is chosen only from Kubernetes {_KUBERNETES} on"
 
 

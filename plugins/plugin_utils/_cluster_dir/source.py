@@ -9,18 +9,18 @@
 
 from __future__ import annotations
 
-import re
-from dataclasses import dataclass
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
 from pathlib import Path
-
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+from tempfile import TemporaryDirectory
 
 from .._kubespray import collection
 from .._kubespray.collection import SAMPLE
-from .._kubespray.installation import release
-from .._kubespray.installation.origin import STORE_CREDENTIALS
-from .._text import secrets
+from .._kubespray.installation import origin
+from . import pin, selection
 from .mistakes import InitError, expand
+from .pin import Pin
 
 # The Kubespray checkout that k8n.cluster.controller installs into a cluster directory.
 CURRENT = Path(".k8n") / "controller" / "current" / "kubespray"
@@ -28,57 +28,35 @@ CURRENT = Path(".k8n") / "controller" / "current" / "kubespray"
 _VERSION = "kubespray_version"
 _SOURCE = "k8n_kubespray_source"
 _HOW = (
-    f"Set {_VERSION}=TAG (such as {_VERSION}={collection.DEFAULT_VERSION}) or {_VERSION}=PATH (a "
+    f"Set {_VERSION}=TAG (such as {_VERSION}={collection.EXAMPLE}) or {_VERSION}=PATH (a "
     f"Kubespray checkout), or run k8n.cluster.controller first."
 )
 
 
 @dataclass(frozen=True)
 class Source:
-    """A local checkout (`path`), or a `repository` and `version` to fetch.
+    """A release, and either its local checkout (`path`) or the need to `fetch` it.
 
-    If neither is set, the sample copied by the last run is kept.
+    With neither, the sample copied by the last run is kept.
     """
 
-    path: Path | None
-    repository: str = ""
-    version: str = ""
-    # The commit that `version` must point to, if it is pinned.
-    commit: str = ""
+    release: Pin
+    path: Path | None = None
+    fetch: bool = False
 
 
 def choose(
     wanted: str, repository: str, directory: Path, installed: Path | None, last: str = ""
 ) -> Source:
-    """Choose the source of the sample. Raises InitError with all errors.
+    """Choose the source of the sample. Raises InitError with all errors, and StateError.
 
-    `wanted` is a tag, a branch, the path of a checkout, "installed", or "". "" selects the Kubespray that
-    k8n.cluster.controller installed into `directory`, or else the installed collection. `last` is the version whose
-    sample the directory already has, if that sample may be reused.
+    `wanted` is a tag, a branch, the path of a checkout, "installed", or "". "" selects the release of `directory`, or
+    else the installed collection. `last` is the version whose sample the directory already has, if that sample may be
+    reused.
     """
-    mistakes: list[str] = []
-    repository = repository or collection.SOURCE
-    local = expand(repository, _SOURCE)
-    if local.is_dir():
-        # Use a file:// URL, because git ignores --depth when it clones from a plain path.
-        repository = f"file://{local.resolve()}"
-    elif secrets.in_url(repository):
-        # Reject a URL with credentials, because every local user can read git's arguments. For the same reason, do not
-        # quote it in the message.
-        mistakes.append(
-            Fix(
-                f"{_SOURCE}: the URL contains credentials. Remove them, and use a git credential helper.",
-                [STORE_CREDENTIALS],
-            )
-        )
-    elif repository.startswith("-") or re.search(r"\s", repository):
-        mistakes.append(f"{_SOURCE}: {repository!r} is not a repository; give a git URL or a path.")
-    elif "://" not in repository and ":" not in repository:
-        mistakes.append(
-            f"{_SOURCE}: there is no directory {repository!r}; give a git URL or the path of a repository."
-        )
+    mistakes = _repository_mistakes(repository)
     try:
-        source = _choose(wanted.strip(), repository, directory / CURRENT, installed, last)
+        source = _choose(wanted.strip(), "" if mistakes else repository, directory, installed, last)
     except InitError as exc:
         mistakes += exc.mistakes
     if mistakes:
@@ -86,45 +64,66 @@ def choose(
     return source
 
 
+def _repository_mistakes(repository: str) -> list[str]:
+    if not repository or expand(repository, _SOURCE).is_dir():
+        return []
+    if ":" not in repository and not repository.startswith("-"):
+        return [
+            f"{_SOURCE}: there is no directory {repository!r}; give a git URL or the path of a repository."
+        ]
+    return origin.source_mistakes(repository)
+
+
 def _choose(
-    wanted: str, repository: str, current: Path, installed: Path | None, last: str
+    wanted: str, repository: str, directory: Path, installed: Path | None, last: str
 ) -> Source:
-    in_use = _version(current) if (current / SAMPLE).is_dir() else None
-    if wanted in ("", "installed"):
-        if in_use and not wanted:
-            return Source(current.resolve())
+    current = (directory / CURRENT).resolve()
+    has_own = (current / SAMPLE).is_dir() and _version(current)
+    recorded = pin.read(directory) if wanted else selection.selected(directory)
+    repository = selection.absolute(repository) or (recorded.source if recorded else "")
+    if has_own and not wanted and (not recorded or selection.is_installed(recorded, current)):
+        return Source(selection.of_installed(current), current)
+    is_recorded = bool(recorded and not wanted)
+    if recorded and is_recorded:
+        if last and recorded.number == last:
+            return Source(recorded)
+        is_named = recorded.directory != origin.INSTALLED
+        wanted = recorded.version if is_named else collection.selecting(recorded.number)
+    elif wanted in ("", origin.INSTALLED):
         if installed is None:
             raise InitError(f"{_VERSION}: Kubespray is not installed. {_HOW}")
-        wanted = f"v{_version(installed)}"
+        wanted = collection.selecting(_version(installed))
     path = expand(wanted, _VERSION)
     if (path / SAMPLE).is_dir():
-        _version(path)
-        return Source(path.resolve())
+        found = Pin(f"v{_version(path)}", directory=selection.absolute(wanted))
+        return Source(recorded if recorded and is_recorded else found, path.resolve())
     if wanted.startswith(("/", "~", ".")):
-        found = f"{path} has no {SAMPLE}" if path.is_dir() else f"there is no directory {path}"
+        why = f"{path} has no {SAMPLE}" if path.is_dir() else f"there is no directory {path}"
         raise InitError(
-            f"{_VERSION}: {found}; an installed collection does not include the sample inventory. {_HOW}"
+            f"{_VERSION}: {why}; an installed collection does not include the sample inventory. {_HOW}"
         )
-    wanted, commit = collection.pinned(wanted)
-    if not collection.REF.fullmatch(wanted) or ".." in wanted:
-        raise InitError(f"{_VERSION}: {wanted!r} is not the name of a tag or branch. {_HOW}")
-    if in_use and wanted == f"v{in_use}":
-        there = _commit(current)
-        if commit and there != commit:
-            raise InitError(
-                f"{_VERSION}: the Kubespray in this directory is {f'at commit {there}' if there else 'a local copy'}, "
-                f"not {commit}. Run k8n.cluster.controller with this {_VERSION} first."
-            )
-        return Source(current.resolve())
-    if last and not commit and wanted == f"v{last}":
-        return Source(None)
-    return Source(None, repository, wanted, commit)
+    if not collection.REF.fullmatch(name := collection.pinned(wanted)[0]) or ".." in name:
+        raise InitError(f"{_VERSION}: {name!r} is not the name of a tag or branch. {_HOW}")
+    release = Pin(wanted, repository or collection.SOURCE)
+    if has_own and selection.is_installed(release, current):
+        return Source(selection.of_installed(current), current)
+    return Source(release, fetch=not last or wanted != collection.selecting(last))
 
 
-def _commit(current: Path) -> str:
-    """Return the recorded commit of the Kubespray that k8n.cluster.controller has installed."""
-    origin = (release.record(current.resolve().parent) or {}).get("origin")
-    return str(origin.get("identity")) if isinstance(origin, dict) else ""
+@contextmanager
+def opened(source: Source) -> Iterator[Source]:
+    """Yield the source with a `path`, after fetching it into a temporary directory if needed. Raises InitError."""
+    if not source.fetch:
+        yield source
+        return
+    wanted = source.release
+    with TemporaryDirectory(prefix="k8n-kubespray-") as scratch:
+        try:
+            release = pin.of_origin(origin.resolve(wanted.release, wanted.source, ""))
+            origin.fetch(release.source, release.release, Path(scratch), "")
+        except origin.OriginError as exc:
+            raise InitError(str(exc)) from exc
+        yield replace(source, release=release, path=Path(scratch))
 
 
 def _version(path: Path) -> str:

@@ -23,7 +23,7 @@ from pathlib import Path
 
 from .._kubespray import collection
 from .._progress.command import TYPED
-from . import directory, record, source
+from . import directory, record, selection, source
 
 PLAYBOOK = "k8n.cluster.up"
 SITE = "site.yml"
@@ -64,34 +64,35 @@ def mistakes(inventories: Collection[str], limit: str | None) -> list[str]:
 
 
 def needs_controller(
-    path: Path, wanted: str, installed: str | None, is_usable: bool = True
+    path: Path, wanted: str, root: Path | None, installed: str | None, is_usable: bool
 ) -> bool | None:
     """Return whether k8n.cluster.controller must install Kubespray into `path`, or None if the user must decide.
 
-    `wanted` is kubespray_version. `installed` is the version of the Kubespray collection that this Ansible finds.
-    `is_usable` is false if this Ansible cannot run that collection.
+    `wanted` is kubespray_version. `root` and `installed` are the path and the version of the Kubespray collection that
+    this Ansible finds. `is_usable` is false if this Ansible cannot run that collection.
     """
     inside = (path / source.CURRENT).is_dir()
+    if not wanted and (selected := selection.selected(path)):
+        in_use = path / source.CURRENT if inside else root if is_usable else None
+        return in_use is None or not selection.is_installed(selected, in_use)
     if installed and not is_usable and not inside:
-        # Without kubespray_version, controller installs the tested release. Ask before replacing another one.
-        return True if wanted or f"v{installed}" == collection.DEFAULT_VERSION else None
+        # Without kubespray_version, controller installs the default release. Ask before replacing another one.
+        is_default = collection.selecting(installed) == collection.DEFAULT_VERSION
+        return True if wanted or is_default else None
     if wanted in ("", "installed"):
-        return False if inside or installed or wanted else None
-    return inside or installed is None or wanted != f"v{installed}"
+        return not (inside or installed or wanted)
+    return inside or installed is None or wanted != collection.selecting(installed)
 
 
 def lacking(installed: str | None) -> str:
-    """Return why a Kubespray must be installed. `installed` is the version of one that cannot run here."""
-    if installed is None:
-        return "Kubespray is not installed."
+    """Return why the installed Kubespray, which has the version `installed`, cannot run here."""
     return f"The installed Kubespray {installed} needs another ansible-core, or missing libraries or collections."
 
 
-def no_kubespray(path: Path, installed: str | None = None) -> str:
-    """Return the error message for a missing or unusable Kubespray if there is no terminal to prompt on."""
-    version = "installed" if installed else collection.DEFAULT_VERSION
+def no_kubespray(path: Path, installed: str | None) -> str:
+    """Return the error message for an unusable Kubespray if there is no terminal to prompt on."""
     return (
-        f"{lacking(installed)} Set kubespray_version={version} (or another tag, branch "
+        f"{lacking(installed)} Set kubespray_version=installed (or another tag, branch "
         f"or checkout path) to install it into {path} with its dependencies."
     )
 

@@ -42,19 +42,22 @@ SOURCE = "https://github.com/kubernetes-sigs/kubespray.git"
 # The kubespray_version of a new cluster. This commit fixes faults of v2.32.0 that no variable avoids; a tag replaces it
 # when upstream has one. Requirements are always read from the installed Kubespray.
 DEFAULT_VERSION = "release-2.32@dbaabc563a8eedea4d88e6715f0616592c2d41a7"
-# The supported releases, oldest first: the version in Kubespray's galaxy.yml, and the kubespray_version that selects it.
+# The supported releases, oldest first: the version in galaxy.yml, and the kubespray_version that selects it.
 SUPPORTED = {
     "2.30.0": "v2.30.0",
     "2.31.0": "v2.31.0",
     "2.32.0": "v2.32.0",
     "2.32.1": DEFAULT_VERSION,
 }
+# The tag that messages give as an example.
+EXAMPLE = "v2.32.0"
 # The ansible-core that DEFAULT_VERSION requires. Used in advice when no Kubespray is installed.
 DEFAULT_CORE = "2.19"
 # A tag or branch name, limited to characters that a shell does not interpret and git does not parse as an option.
 REF = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_./+-]*")
 # NAME@COMMIT: a tag or branch pinned to a full commit hash.
 _PINNED = re.compile(r"(?P<name>.+)@(?P<commit>[0-9a-f]{40}(?:[0-9a-f]{24})?)")
+_RELEASE = re.compile(r"(?:v|release-)([0-9]{1,3}\.[0-9]{1,3}(?:\.[0-9]{1,3})?)")
 NOT_INSTALLED = f"Kubespray is not installed: the collection {COLLECTION} was not found in Ansible's collection paths."
 # The command that installs Kubespray and its dependencies into a venv, regardless of the current Python.
 IN_A_VENV = "ansible-playbook k8n.cluster.controller -e k8n_dir=NAME && . NAME/activate"
@@ -101,6 +104,18 @@ def revision(version: str) -> str:
     """Return the git revision that a kubespray_version selects: the commit if it is pinned, otherwise the name."""
     name, commit = pinned(version)
     return commit or name
+
+
+def selecting(number: str) -> str:
+    """Return the kubespray_version of the release whose galaxy.yml has this version."""
+    return SUPPORTED.get(number, f"v{number}")
+
+
+def number_of(version: str) -> str:
+    """Return the version in galaxy.yml that a kubespray_version has: "2.31" for a release branch, "" if unknown."""
+    known = (number for number, each in SUPPORTED.items() if each == version)
+    found = _RELEASE.fullmatch(pinned(version)[0])
+    return next(known, found[1] if found else "")
 
 
 def find(collection: str = COLLECTION) -> Path | None:

@@ -29,7 +29,7 @@ argument_specs:
         version_added: 0.1.0
       bundle_kubespray_source:
         description:
-          - URL or path of Kubespray's git repository. If empty, GitHub is used.
+          - URL or path of Kubespray's git repository. If empty, that of the installed Kubespray, or GitHub.
         type: str
         default: ""
         version_added: 0.1.0

@@ -36,6 +36,7 @@
   k8n.cluster.bundle:
     path: "{{ _bundle_dir }}"
     validate_only: true
+  register: __bundle_origin
 
 - name: Create the bundle directory
   ansible.builtin.file:
@@ -46,9 +47,10 @@
 
 - name: Get Kubespray
   ansible.builtin.git:
-    repo: "{{ bundle_kubespray_source or 'https://github.com/kubernetes-sigs/kubespray.git' }}"
+    repo: "{{ bundle_kubespray_source or __bundle_origin.source }}"
     dest: "{{ _bundle_dir }}/kubespray"
-    version: "v{{ __bundle_settings.kubespray.version }}"
+    version: "{{ __bundle_origin.commit or __bundle_origin.name }}"
+    refspec: "{{ __bundle_origin.commit or omit }}"
     depth: 1
 
 - name: Download Kubespray's Python packages

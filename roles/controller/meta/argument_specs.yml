@@ -12,6 +12,7 @@ argument_specs:
         required ansible-core, preferably the system Python.
       - Each installation has its own directory in C(.k8n/controller). The C(current) link is switched last, so a
         failure changes nothing. The previous installation is kept, so switching back takes seconds.
+      - Records the release, its commit, its source and the version of ansible-core in C(kubespray.cfg).
       - Runs on C(localhost) and needs no other collection. Check mode and diff mode are supported.
       - Prints the command that activates the installation, C(. NAME/activate).
     author:
@@ -27,13 +28,13 @@ argument_specs:
         description:
           - A Kubespray tag or branch, the path of a checkout (starting with C(/), C(./), C(../) or C(~)), or
             V(installed) for the collection that Ansible currently finds.
-          - If empty, the newest tested release is installed.
+          - If empty, the release in C(kubespray.cfg) is installed, or the default release for a new cluster.
         type: str
         default: ""
         version_added: 0.1.0
       controller_kubespray_source:
         description:
-          - URL or path of Kubespray's git repository. If empty, GitHub is used.
+          - URL or path of Kubespray's git repository. If empty, that of C(kubespray.cfg), or GitHub.
         type: str
         default: ""
         version_added: 0.1.0

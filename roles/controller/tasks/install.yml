@@ -29,6 +29,7 @@
         download: "{{ __controller_plan.download_python }}"
         lock_file: "{{ __controller_plan.lock_file }}"
         wheelhouse: "{{ __controller_plan.wheelhouse }}"
+        ansible_core: "{{ __controller_plan.ansible_core }}"
         proxy: "{{ controller_proxy }}"
       register: __controller_python
 

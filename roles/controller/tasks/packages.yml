@@ -16,7 +16,7 @@
   ansible.builtin.copy:
     content: |
       -r {{ (_controller_kubespray ~ '/requirements.txt') | quote }}
-      {% for requirement in __controller_plan.requirements %}
+      {% for requirement in __controller_plan.requirements + __controller_python.requirements %}
       {{ requirement }}
       {% endfor %}
     dest: "{{ _controller_release }}/requirements.txt"

@@ -13,6 +13,12 @@
     dest: "{{ _controller_home }}/current"
     state: link
 
+- name: Record the release in kubespray.cfg
+  k8n.cluster.__internal.setup.controller_pin:
+    directory: "{{ __controller_plan.directory }}"
+    release: "{{ _controller_release }}"
+    origin: "{{ __controller_plan.origin }}"
+
 - name: Remove older installations
   ansible.builtin.file:
     path: "{{ item }}"

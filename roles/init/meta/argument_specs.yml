@@ -88,8 +88,8 @@ argument_specs:
         description:
           - The Kubespray version that provides the sample and the variable names. A tag, a branch, the path of a
             checkout, or V(installed) for the tag of the installed collection.
-          - Defaults to the version that C(k8n.cluster.controller) installed into the directory, otherwise
-            V(installed).
+          - Defaults to the release in C(kubespray.cfg), otherwise V(installed). Another release is recorded in that
+            file.
           - The playbook variable is C(kubespray_version).
         type: str
         default: ""
@@ -97,7 +97,7 @@ argument_specs:
       init_kubespray_source:
         description:
           - URL or path of the git repository to fetch from if the version is not available locally.
-          - If empty, C(https://github.com/kubernetes-sigs/kubespray.git).
+          - If empty, that of C(kubespray.cfg), or C(https://github.com/kubernetes-sigs/kubespray.git).
           - The playbook variable is C(k8n_kubespray_source).
         type: str
         default: ""

@@ -31,30 +31,17 @@
     goes_on: "{{ init_goes_on }}"
   register: __init_keys
 
-- name: Write the cluster directory
-  block:
-    - name: Fetch Kubespray if there is no local copy
-      ansible.builtin.include_tasks: fetch.yml
-      when: __init_inputs.kubespray_version | length > 0
-
-    - name: Create or update the files of the cluster directory
-      k8n.cluster.cluster_directory:
-        path: "{{ __init_inputs.path }}"
-        kubespray: "{{ __init_inputs.kubespray_path or (__init_scratch | default({})).path | default(omit) }}"
-        files: "{{ _init_files | combine(_init_inventory if __init_inputs.nodes else {}) }}"
-        folders: "{{ ['.k8n/facts'] + (['.k8n/ara'] if init_ara | bool else []) }}"
-        known_hosts: "{{ __init_keys.content }}"
-        overwrite: "{{ init_overwrite }}"
-        hosts: "{{ __init_inputs.hosts }}"
-        unknown_hosts: "{{ __init_keys.unknown }}"
-        again: "{{ _init_again }}"
-        goes_on: "{{ init_goes_on }}"
-  always:
-    - name: Remove the temporary download
-      ansible.builtin.file:
-        path: "{{ __init_scratch.path }}"
-        state: absent
-      check_mode: false
-      diff: false
-      changed_when: false
-      when: __init_scratch.path is defined
+- name: Create or update the files of the cluster directory
+  k8n.cluster.cluster_directory:
+    path: "{{ __init_inputs.path }}"
+    kubespray: "{{ __init_inputs.kubespray_path or omit }}"
+    release: "{{ __init_inputs.kubespray_release }}"
+    fetch: "{{ __init_inputs.kubespray_fetch }}"
+    files: "{{ _init_files | combine(_init_inventory if __init_inputs.nodes else {}) }}"
+    folders: "{{ ['.k8n/facts'] + (['.k8n/ara'] if init_ara | bool else []) }}"
+    known_hosts: "{{ __init_keys.content }}"
+    overwrite: "{{ init_overwrite }}"
+    hosts: "{{ __init_inputs.hosts }}"
+    unknown_hosts: "{{ __init_keys.unknown }}"
+    again: "{{ _init_again }}"
+    goes_on: "{{ init_goes_on }}"

@@ -14,6 +14,7 @@ from typing import Any, ClassVar
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.commands import playbook
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import pin
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     bulleted,
@@ -31,6 +32,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.optio
     StoreError,
     plain_str,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 
 
@@ -79,7 +81,10 @@ class ActionModule(ControllerAction):
 
 
 def _next_steps(path: Path, kubespray: str) -> Fix:
-    version = f" -e kubespray_version=v{kubespray}" if re.fullmatch(r"[\d.]+", kubespray) else ""
+    # A snapshot from before an upgrade already selects the new release, but is restored with the one that it ran.
+    selected, version = pin.read(path), ""
+    if re.fullmatch(r"[\d.]+", kubespray) and not (selected and selected.has_number(kubespray)):
+        version = f" -e kubespray_version={collection.selecting(kubespray)}"
     return Fix(
         f"The cluster directory is in {path}. Install Kubespray there; verify then prints the next step. If sudo "
         "needs a password, add -K to verify.",

@@ -13,6 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.downloads import (
     missing_checksums,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import selection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     say,
@@ -52,7 +53,7 @@ class ActionModule(ControllerAction):
             values = view.variables.of_host(hosts[0])
             _validate(values)
             if arguments["validate_only"]:
-                return {"changed": False}
+                return _origin(root)
             manifest = make.make(values, root, arguments["machines"], path.parent, say)
             for line in manifest["not_included"]:
                 self._display.warning(line)
@@ -64,6 +65,15 @@ class ActionModule(ControllerAction):
             ) from exc
         except (collection.KubesprayError, OSError) as exc:
             raise RefusedError("", str(exc)) from exc
+
+
+def _origin(root: Path) -> dict[str, str]:
+    """Return where git finds the installed Kubespray. For a copied directory, that is the release of its version."""
+    found = selection.of_installed(root)
+    name, commit = collection.pinned(
+        collection.selecting(found.number) if found.directory else found.release
+    )
+    return {"source": found.source or collection.SOURCE, "name": name, "commit": commit}
 
 
 def _validate(values: Values) -> None:

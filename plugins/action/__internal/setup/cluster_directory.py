@@ -16,8 +16,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     ara,
     directory,
     make,
+    pin,
     plan,
     report,
+    source,
     write,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.mistakes import InitError
@@ -36,6 +38,8 @@ class ActionModule(ControllerAction):
         "path": {"type": "str", "required": True},
         "files": {"type": "dict", "required": True},
         "kubespray": {"type": "path"},
+        "release": {"type": "dict", "default": {"release": ""}},
+        "fetch": {"type": "bool", "default": False},
         "known_hosts": {"type": "str", "required": True},
         "folders": {"type": "list", "elements": "str", "default": []},
         "overwrite": {"type": "list", "elements": "str", "default": []},
@@ -49,14 +53,18 @@ class ActionModule(ControllerAction):
         check = bool(self._task.check_mode)
         try:
             path = directory.resolve(arguments["path"])
-            made = make.prepare(
-                path,
-                Path(arguments["kubespray"]) if arguments["kubespray"] else None,
-                {name: str(text).encode() for name, text in arguments["files"].items()},
-                arguments["known_hosts"].encode(),
-                arguments["overwrite"],
-                is_up=arguments["goes_on"],
-            )
+            checkout = Path(arguments["kubespray"]) if arguments["kubespray"] else None
+            chosen = source.Source(pin.Pin(**arguments["release"]), checkout, arguments["fetch"])
+            with source.opened(chosen) as kubespray:
+                made = make.prepare(
+                    path,
+                    kubespray.path,
+                    {name: str(text).encode() for name, text in arguments["files"].items()},
+                    arguments["known_hosts"].encode(),
+                    arguments["overwrite"],
+                    is_up=arguments["goes_on"],
+                    release=kubespray.release,
+                )
             backups = []
             if not check:
                 stamp = time.strftime("%Y-%m-%d@%H:%M:%S")

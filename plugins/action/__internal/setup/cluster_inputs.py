@@ -50,6 +50,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.mistakes 
     expand,
     of_error,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.pin import Pin
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     say,
@@ -149,6 +150,7 @@ class ActionModule(ControllerAction):
             found = tried(lambda: _hosts(loader, inventory, entries, options, users))
             hosts, ignored = found or (None, "")
         resample = any(plan.is_sample(name) for name in overwrite)
+        # Without a sample to copy, only validate the options. k8n.cluster.controller selects the release later.
         kubespray = tried(
             lambda: source.choose(
                 arguments["kubespray_version"]
@@ -159,10 +161,8 @@ class ActionModule(ControllerAction):
                 "" if resample else last.kubespray,
             )
         )
-        # Kubespray is needed only to copy its sample group_vars. If no sample is requested, discard the source now that
-        # its options have been validated.
         if kubespray and not arguments["sample"]:
-            kubespray = source.Source(None)
+            kubespray = source.Source(Pin(""))
         offered = None
         if arguments["known_hosts"]:
             offered = tried(lambda: _offered(arguments["known_hosts"]))
@@ -202,9 +202,8 @@ class ActionModule(ControllerAction):
             "hosts": len(hosts),
             "targets": [_connection_details(host) for host in hosts if not host.local],
             "kubespray_path": str(kubespray.path or ""),
-            "kubespray_repository": kubespray.repository,
-            "kubespray_version": kubespray.version,
-            "kubespray_commit": kubespray.commit,
+            "kubespray_release": asdict(kubespray.release),
+            "kubespray_fetch": kubespray.fetch,
             "known_hosts": str(offered or ""),
             "ara_callback_plugins": callbacks,
             "settings": {
@@ -344,7 +343,7 @@ def _values(variables: dict[str, Any], loader: DataLoader) -> dict[str, Any]:
 
 def _missing_programs(kubespray: source.Source | None) -> list[str]:
     wanted = {"ssh-keygen": "openssh-client", "ssh-keyscan": "openssh-client"}
-    if kubespray is not None and kubespray.version:
+    if kubespray is not None and kubespray.fetch:
         wanted["git"] = "git"
     packages = dict.fromkeys(
         package for program, package in wanted.items() if shutil.which(program) is None

@@ -18,6 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     directory,
     nodes,
+    selection,
     source,
     up,
     whose_cluster,
@@ -83,7 +84,7 @@ class ActionModule(ControllerAction):
         version = arguments["kubespray_version"].strip()
         root = collection.find()
         installed = _version(root)
-        needed = up.needs_controller(path, version, installed, _is_usable(root))
+        needed = up.needs_controller(path, version, root, installed, _is_usable(root))
         python, python_mistakes = plan.requested_python(
             "" if needed is False else arguments["python"]
         )
@@ -97,7 +98,10 @@ class ActionModule(ControllerAction):
         if needed is None:
             needed = self._install(path, installed)
         agreed = arguments["download_python"]
+        if needed and not version and (selected := selection.selected(path)):
+            version = selected.version
         downloads = needed and self._downloads_python(path, version, python, agreed)
+        expected = python_choice.expected(version) if needed else None
         command = up.command(
             Parent(self._loader).argv(up.PLAYBOOK, without=("inventory",)),
             (),
@@ -109,6 +113,7 @@ class ActionModule(ControllerAction):
             "path": str(path),
             "nodes": given,
             "controller": needed,
+            "kubespray": expected.version if expected else "",
             "download_python": agreed or downloads,
             "new": not any((path / each).exists() for each in (source.CURRENT, deployed.FILE)),
             "command": masked(command.typed)[0],
@@ -135,7 +140,9 @@ class ActionModule(ControllerAction):
         return answer
 
     def _install(self, path: Path, installed: str | None) -> bool:
-        question = f"{up.lacking(installed)} Install {collection.DEFAULT_VERSION} and its dependencies into {path}?"
+        question = (
+            f"{up.lacking(installed)} Install the default release and its dependencies into {path}?"
+        )
         if not terminal.agreed(display, question, default=True):
             raise RefusedError("", up.no_kubespray(path, installed))
         return True

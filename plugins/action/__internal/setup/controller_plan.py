@@ -8,11 +8,13 @@ from __future__ import annotations
 
 import os
 import sys
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import deprecations
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import pin, selection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     bulleted,
@@ -20,8 +22,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation import (
+    directories,
     folders,
     lock,
+    origin,
     python_choice,
     pythons,
     release,
@@ -51,13 +55,17 @@ class ActionModule(ControllerAction):
             raise RefusedError(bulleted(strange), "Nothing was changed; see the error above.")
         agreed = arguments.pop("download_python")
         try:
-            plan = _plan.make(_plan.Wanted(**arguments), Path(sys.prefix))
+            plan, version = _planned(arguments)
         except _plan.PlanError as exc:
             raise RefusedError(
                 str(exc),
                 f"Nothing was changed; {counted(len(exc.mistakes), 'error')} to fix, listed above.",
             ) from exc
-        downloads = self._downloads_python(plan, arguments["version"], agreed)
+        except OSError as exc:
+            raise RefusedError("", f"{exc.filename}: {exc.strerror}.") from exc
+        except origin.OriginError as exc:
+            raise RefusedError(str(exc), "Nothing was changed; see the error above.") from exc
+        downloads = self._downloads_python(plan, version, agreed)
         home = plan.directory / release.HOME
         if home.is_dir() and not self._task.check_mode:
             try:
@@ -95,3 +103,21 @@ class ActionModule(ControllerAction):
             agreed=agreed or self._task.check_mode,
             display=display,
         )
+
+
+def _planned(arguments: dict[str, Any]) -> tuple[_plan.Plan, str]:
+    """Return the plan and its kubespray_version. The cluster directory supplies the options that are not given."""
+    given = _plan.Wanted(**arguments)
+    cluster = Path(os.path.abspath(os.path.expanduser(given.directory)))
+    # Do not read an unusable directory, which another user may own. The plan reports it.
+    asked = pin.Pin(given.version, given.source)
+    if not directories.mistakes(given.directory):
+        asked = selection.request(cluster, given.version, given.source)
+    wanted = replace(
+        given, version=asked.version, source=asked.source, ansible_core=asked.ansible_core
+    )
+    if asked.release and not given.version:
+        say(f"The cluster directory selects Kubespray {asked.release}; see {pin.FILE}.")
+    plan = _plan.make(wanted, Path(sys.prefix))
+    selection.check_directory(cluster, asked, plan.origin)
+    return plan, wanted.version

@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
     python_choice,
     python_download,
     pythons,
+    release,
 )
 
 
@@ -33,6 +34,7 @@ class ActionModule(ControllerAction):
         "download": {"type": "bool", "default": False},
         "lock_file": {"type": "str", "default": ""},
         "wheelhouse": {"type": "str", "default": ""},
+        "ansible_core": {"type": "str", "default": ""},
         "proxy": {"type": "str", "default": "", "no_log": True},
     }
 
@@ -44,7 +46,7 @@ class ActionModule(ControllerAction):
             # The full error advises reinstalling Kubespray, which makes no sense for a copy that this run deletes.
             # exc.why has only the cause.
             raise RefusedError(
-                f"{exc.why} Choose another kubespray_version, such as {collection.DEFAULT_VERSION}.",
+                f"{exc.why} Choose another kubespray_version, such as {collection.EXAMPLE}.",
                 "This Kubespray version cannot be installed; see the error above.",
             ) from exc
         except pythons.PythonError as exc:
@@ -55,6 +57,7 @@ class ActionModule(ControllerAction):
             "python_version": python.text,
             "kubespray_version": kubespray.version,
             "ansible_core_window": kubespray.window,
+            "requirements": release.core_requirements(kubespray, arguments["ansible_core"]),
         }
 
     def _python(

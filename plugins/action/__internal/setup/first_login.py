@@ -35,7 +35,10 @@ _SILENT = ("sh", "-c", 'exec "$@" > /dev/null 2>&1', "sh")
 class ActionModule(ControllerAction):
     """Action plugin whose logic is in plugin_utils/_cluster_dir/login."""
 
-    spec: ClassVar = {"path": {"type": "path", "required": True}}
+    spec: ClassVar = {
+        "path": {"type": "path", "required": True},
+        "kubespray": {"type": "str", "default": ""},
+    }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         directory = Path(arguments["path"]).absolute()
@@ -51,7 +54,11 @@ class ActionModule(ControllerAction):
             )
             return {"checked": False}
         say(f"The SSH login works on {counted(len(answers))}.")
-        changes = self._record_dns(directory, answers), self._record_proxy_mode(directory, answers)
+        kubespray = arguments["kubespray"] or record.read(directory).kubespray
+        changes = (
+            self._record_dns(directory, answers),
+            self._record_proxy_mode(directory, answers, kubespray),
+        )
         return {"checked": True, "changed": any(changes)}
 
     def _answers(self, directory: Path) -> list[login.Answer]:
@@ -94,7 +101,9 @@ class ActionModule(ControllerAction):
         say(f"The cluster's DNS will forward to {', '.join(servers)}; see {path}.")
         return True
 
-    def _record_proxy_mode(self, directory: Path, answers: Sequence[login.Answer]) -> bool:
+    def _record_proxy_mode(
+        self, directory: Path, answers: Sequence[login.Answer], kubespray: str
+    ) -> bool:
         path = directory / proxy_mode.FILE
         if _is_linked(directory, proxy_mode.FILE) or any(each.has_kubelet for each in answers):
             return False
@@ -105,7 +114,7 @@ class ActionModule(ControllerAction):
                 earlier = proxy_mode.generated(path.read_text(encoding="utf-8"))
             if not earlier:
                 return False
-        choice = proxy_mode.choose(answers, earlier, record.read(directory).kubespray)
+        choice = proxy_mode.choose(answers, earlier, kubespray)
         if not choice.mode:
             path.unlink(missing_ok=True)
             say(f"up does not choose the kube-proxy mode, because {choice.reason}.")

@@ -56,6 +56,21 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+source:
+  description: The git repository of the installed Kubespray.
+  type: str
+  returned: with O(validate_only)
+  sample: https://github.com/kubernetes-sigs/kubespray.git
+name:
+  description: Its tag or branch.
+  type: str
+  returned: with O(validate_only)
+  sample: v2.32.0
+commit:
+  description: Its commit, or an empty string if that is not known.
+  type: str
+  returned: with O(validate_only)
+  sample: ""
 manifest:
   description: The contents of the bundle, also written to C(manifest.json).
   type: dict

@@ -42,6 +42,16 @@ options:
       - Path of a Kubespray checkout that contains C(inventory/sample).
       - If omitted, the directory's C(group_vars) are not changed.
     type: path
+  release:
+    description:
+      - The C(kubespray_release) that C(k8n.cluster.cluster_inputs) returned.
+      - It is written to C(kubespray.cfg) if that file is missing, or selects another version than the sample has.
+    type: dict
+    default: {release: ""}
+  fetch:
+    description: Whether to fetch O(release) for its sample, instead of using O(kubespray).
+    type: bool
+    default: false
   known_hosts:
     description: The C(content) returned by C(k8n.cluster.host_keys), for the known_hosts file. This file is
       always written.

@@ -32,7 +32,7 @@ options:
   kubespray_version:
     description:
       - A tag or branch of Kubespray, the path of a checkout, or V(installed).
-      - Defaults to the version that C(k8n.cluster.controller) installed into the directory, otherwise V(installed).
+      - Defaults to the release of the directory, otherwise V(installed).
     type: str
     default: ""
   kubespray_source:
@@ -161,21 +161,15 @@ kubespray_path:
   type: str
   returned: success
   sample: /home/me/kubespray
-kubespray_repository:
-  description: The repository to fetch Kubespray from.
-  type: str
+kubespray_release:
+  description: The release of the sample, with the keys of C(kubespray.cfg).
+  type: dict
   returned: success
-  sample: https://github.com/kubernetes-sigs/kubespray.git
-kubespray_version:
-  description: The tag or branch to fetch. Empty if there is nothing to fetch.
-  type: str
+  sample: {release: v2.32.0, source: https://github.com/kubernetes-sigs/kubespray.git, directory: "", ansible_core: ""}
+kubespray_fetch:
+  description: Whether that release must be fetched.
+  type: bool
   returned: success
-  sample: v2.31.0
-kubespray_commit:
-  description: The commit that the tag or branch must point to. Empty if none was given.
-  type: str
-  returned: success
-  sample: 1c9add48975060f45396b34d8e022c30d7f80dab
 known_hosts:
   description: The absolute path of O(known_hosts). Empty if none was given.
   type: str

@@ -18,7 +18,7 @@ description:
   - If no installed Python is compatible, it asks whether to download one, and fails without a terminal. For a branch
     such as C(master), C(k8n.cluster.controller_python) does so after the clone.
   - Reports all errors together. Runs on the control node and changes nothing. It queries the git repository for a tag
-    or branch, unless the tag is already installed.
+    or branch, unless the tag or the pinned commit is already installed.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -30,11 +30,11 @@ options:
   version:
     description:
       - A tag or branch of Kubespray's repository, a directory, or V(installed).
-      - If empty, the newest release tested with this collection is used.
+      - If empty, the release of the cluster directory is used, or for a new cluster the default release.
     type: str
     default: ""
   source:
-    description: URL or path of Kubespray's git repository. If empty, GitHub is used.
+    description: URL or path of Kubespray's git repository. If empty, that of the cluster directory, or GitHub.
     type: str
     default: ""
   python:
@@ -151,6 +151,11 @@ requirements:
   elements: str
   returned: success
   sample: [distlib]
+ansible_core:
+  description: The version of ansible-core in C(kubespray.cfg), or an empty string if another input decides.
+  type: str
+  returned: success
+  sample: 2.19.15
 half_made:
   description: Directories left behind by interrupted runs.
   type: list

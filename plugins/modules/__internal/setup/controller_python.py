@@ -47,6 +47,10 @@ options:
     type: str
     default: ""
     version_added: 0.5.0
+  ansible_core:
+    description: The version of ansible-core to require, if this Kubespray supports it.
+    type: str
+    default: ""
   proxy:
     description: The proxy for pip and uv, as C(http://[USER:PASSWORD@]HOST:PORT).
     type: str
@@ -77,6 +81,12 @@ kubespray_version:
   type: str
   returned: success
   sample: 2.31.0
+requirements:
+  description: The requirement for O(ansible_core), if there is one.
+  type: list
+  elements: str
+  returned: success
+  sample: [ansible-core==2.19.15]
 ansible_core_window:
   description: The ansible-core versions that Kubespray supports, as a version specifier.
   type: str

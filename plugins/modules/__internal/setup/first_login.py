@@ -25,6 +25,10 @@ options:
     description: The cluster directory.
     type: path
     required: true
+  kubespray:
+    description: The version of the Kubespray that will be installed. If empty, that of the directory's sample is used.
+    type: str
+    default: ""
 """
 
 EXAMPLES = r"""

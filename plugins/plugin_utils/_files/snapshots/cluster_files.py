@@ -26,7 +26,8 @@ LACKS = "lacks"
 # The files of the cluster directory to store. The most important come first, in case the size limit is reached.
 _PATTERNS = (
     *(f".k8n/{name}" for name in (*SHARED, "key.json", ".gitignore")),
-    "credentials", "group_vars", "host_vars", "ansible.cfg", "known_hosts", ".gitignore", "*.yml", "*.yaml", "*.ini",
+    "credentials", "group_vars", "host_vars", "kubespray.cfg", "ansible.cfg", "known_hosts", ".gitignore",
+    "*.yml", "*.yaml", "*.ini",
 )  # fmt: skip
 _CODE = ("*_plugins", "library", "playbooks", "tasks", "templates", "vars", "roles")
 _GENERATED = (".k8n", "activate", "artifacts", "logs", "reports")

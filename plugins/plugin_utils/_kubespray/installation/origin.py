@@ -15,7 +15,7 @@ import re
 import shutil
 import subprocess
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -76,7 +76,7 @@ def of_folder(folder: Path, kind: str = "path") -> Origin:
     except collection.KubesprayError as exc:
         raise OriginError(
             f"kubespray_version: {folder} is not a valid Kubespray checkout: {exc.why} Specify the directory that "
-            f"contains galaxy.yml, or a release, such as {collection.DEFAULT_VERSION}."
+            f"contains galaxy.yml, or a release, such as {collection.EXAMPLE}."
         ) from exc
     except OSError as exc:
         raise OriginError(f"kubespray_version: {folder} cannot be read: {exc}") from exc
@@ -89,7 +89,7 @@ def installed() -> Origin:
     if folder is None:
         raise OriginError(
             f"kubespray_version is '{INSTALLED}', but the collection {collection.COLLECTION} was not found in "
-            f"Ansible's collection paths. Specify a release instead, such as {collection.DEFAULT_VERSION}."
+            f"Ansible's collection paths. Specify a release instead, such as {collection.EXAMPLE}."
         )
     # A git checkout in the collection path is treated like any other directory.
     checkout = not (folder / "MANIFEST.json").is_file()
@@ -120,7 +120,7 @@ def name_mistakes(version: str) -> list[str]:
     if collection.REF.fullmatch(version):
         return []
     return [
-        f"kubespray_version is '{version}', which is not a tag ({collection.DEFAULT_VERSION}), a branch (master), a "
+        f"kubespray_version is '{version}', which is not a tag ({collection.EXAMPLE}), a branch (master), a "
         f"directory (/path/to/kubespray) or '{INSTALLED}'."
     ]
 
@@ -133,11 +133,21 @@ def remote_refs(source: str, proxy: str) -> dict[str, str]:
     return {name: commit for commit, name in pairs}
 
 
-def fetch(source: str, tag: str, folder: Path, proxy: str) -> None:
-    """Shallow-clone a tag into a new directory."""
-    quiet = ["-c", "advice.detachedHead=false", "clone", "--quiet", "--depth", "1"]
-    command = [*quiet, "--branch", tag, "--", repository(source), str(folder)]
-    _git(command, source, proxy, _FETCH_SECONDS)
+def fetch(source: str, version: str, folder: Path, proxy: str) -> None:
+    """Check out a tag, a branch or NAME@COMMIT into a new directory, without its history."""
+    revision = collection.revision(version)
+    for command in (
+        ["init", "--quiet", "--", str(folder)],
+        ["-C", str(folder), "fetch", "--quiet", "--depth", "1", "--", repository(source), revision],
+        ["-C", str(folder), "checkout", "--quiet", "--detach", "FETCH_HEAD"],
+    ):
+        _git(command, source, proxy, _FETCH_SECONDS)
+
+
+def resolve(version: str, source: str, proxy: str) -> Origin:
+    """Look up a tag, a branch or NAME@COMMIT in a repository. Raises OriginError."""
+    name, commit = collection.pinned(version)
+    return compared(of_refs(remote_refs(source, proxy), name, source), commit)
 
 
 def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
@@ -193,11 +203,13 @@ def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
 
 
 def compared(found: Origin, commit: str) -> Origin:
-    """Return `found`. Raises OriginError if `commit` is given and the tag or branch points to another commit."""
+    """Return `found` at `commit`, if that is given. Raises OriginError if a tag points to another commit."""
+    if commit and found.kind == "branch":
+        return replace(found, identity=commit)
     if commit and found.identity != commit:
         raise OriginError(
             f"kubespray_version: the {found.kind} {found.version} of {found.place} points to commit {found.identity}, "
-            f"not {commit}. The tag or branch was moved, or this is the wrong repository. Review the difference "
+            f"not {commit}. The tag was moved, or this is the wrong repository. Review the difference "
             f"before you accept it: kubespray_version={found.version}@{found.identity}."
         )
     return found
@@ -216,7 +228,7 @@ def of_refs(refs: Mapping[str, str], version: str, source: str) -> Origin:
     hint = f" Did you mean {near[0]}?" if near else ""
     if _COMMIT.fullmatch(version):
         hint = (
-            " To use a commit, name the tag or branch that points to it (master@COMMIT, all 40 digits), or a "
+            " To use a commit, name its tag or branch (master@COMMIT, all 40 digits), or a "
             "directory in which it is checked out (/path/to/kubespray)."
         )
     folder = f" For a directory of that name, write ./{version}." if Path(version).is_dir() else ""

@@ -45,6 +45,8 @@ class Wanted:
     wheelhouse: str = ""
     proxy: str = ""
     ara: bool = False
+    # The ansible-core to install, if the Kubespray release supports it.
+    ansible_core: str = ""
 
 
 @dataclass(frozen=True)
@@ -71,6 +73,7 @@ class Plan:
     lock_file: str
     wheelhouse: str
     requirements: list[str]
+    ansible_core: str
     # The directories of incomplete installations, left by interrupted runs.
     half_made: list[Path]
     # The installations to remove once `current` points to the new one. The new one, the previous one and the one that
@@ -98,12 +101,12 @@ class Plan:
         return "\n".join(lines)
 
     def _not_pinned(self) -> list[str]:
-        """Return warnings about downloads that are not pinned by hash, with instructions for pinning them."""
+        """Return warnings about downloads that are not pinned by hash, with what to do about them."""
         lines = []
         if self.origin.kind in ("tag", "branch") and not self.commit_given:
-            pinned = f"kubespray_version={self.origin.version}@{self.origin.identity}"
             lines.append(
-                f"This commit is not pinned. Compare it with a trusted source, then pin it with {pinned}"
+                f"{self.origin.version} is at commit {self.origin.identity}, which is pinned from now on. Compare it "
+                "with a trusted source"
             )
         if not self.lock_file and not self.wheelhouse:
             lines.append(
@@ -136,6 +139,7 @@ class Plan:
             "lock_file": self.lock_file,
             "wheelhouse": self.wheelhouse,
             "requirements": self.requirements,
+            "ansible_core": self.ansible_core,
             "half_made": [str(path) for path in self.half_made],
             "obsolete": [str(path) for path in self.obsolete],
         }
@@ -193,7 +197,9 @@ def _make(wanted: Wanted, running: Path) -> Plan:
 
     digest = _digest(found, wanted, lock_file)
     same = [path for path in complete if (release.record(path) or {}).get("digest") == digest]
-    sound = next((path for path in same if _is_sound(path, wanted.ara)), None)
+    # A lock file or a wheelhouse has its own version of ansible-core.
+    core = "" if lock_file or wheelhouse else wanted.ansible_core
+    sound = next((path for path in same if _is_sound(path, wanted.ara, core)), None)
     link = home / release.CURRENT
     linked = home / os.readlink(link) if link.is_symlink() else None
     current = linked if linked in complete else None
@@ -203,7 +209,7 @@ def _make(wanted: Wanted, running: Path) -> Plan:
     return Plan(
         directory=directory,
         origin=found,
-        commit_given=bool(collection.pinned(wanted.version)[1]),
+        commit_given=bool(collection.pinned(wanted.version or collection.DEFAULT_VERSION)[1]),
         repository=origin.repository(found.place),
         own_collection=OWN,
         digest=digest,
@@ -215,6 +221,7 @@ def _make(wanted: Wanted, running: Path) -> Plan:
         lock_file=lock_file,
         wheelhouse=wheelhouse,
         requirements=release.extra_requirements(wanted.ara),
+        ansible_core=core,
         half_made=half_made,
         obsolete=[path for path in complete if path not in keep] if chosen != current else [],
     )
@@ -236,23 +243,17 @@ def _origin(wanted: Wanted, complete: list[Path], unfit: bool) -> Origin:
         return origin.installed()
     if origin.is_folder(version):
         return origin.of_folder(Path(os.path.abspath(os.path.expanduser(version))))
-    version, commit = collection.pinned(version)
-    mistakes = origin.name_mistakes(version) + origin.source_mistakes(source)
+    name, commit = collection.pinned(version)
+    mistakes = origin.name_mistakes(name) + origin.source_mistakes(source)
     if mistakes or unfit:
         raise PlanError(*mistakes)
-    # Tags are assumed not to move, so reuse an installed tag without network access, unless the user requested a
-    # different source or commit.
-    known = (Origin(**(release.record(path) or {})["origin"]) for path in complete)
-    for tag in known:
-        if (
-            (tag.kind, tag.version) == ("tag", version)
-            and wanted.source in ("", tag.place)
-            and commit in ("", tag.identity)
-        ):
-            return tag
-    return origin.compared(
-        origin.of_refs(origin.remote_refs(source, wanted.proxy), version, source), commit
-    )
+    # Tags are assumed not to move, so reuse an installed tag or commit without network access, unless the user
+    # requested a different source or commit.
+    for known in (Origin(**(release.record(path) or {})["origin"]) for path in complete):
+        is_same = known.identity == commit if commit else known.kind == "tag"
+        if is_same and known.version == name and wanted.source in ("", known.place):
+            return known
+    return origin.resolve(version, source, wanted.proxy)
 
 
 def _digest(found: Origin, wanted: Wanted, lock_file: str) -> str:
@@ -281,9 +282,9 @@ def _releases(home: Path) -> tuple[list[Path], list[Path]]:
     return complete, [path for path in rest if not folders.is_being_installed(path)]
 
 
-def _is_sound(path: Path, ara: bool) -> bool:
+def _is_sound(path: Path, ara: bool, core: str) -> bool:
     try:
-        release.check(path, ara)
+        release.check(path, ara, core)
     except release.ReleaseError:
         return False
     return True

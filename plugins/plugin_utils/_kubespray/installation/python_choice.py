@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import contextlib
 import os
-import re
 import sys
 from pathlib import Path
 from typing import Any
@@ -30,10 +29,9 @@ with contextlib.suppress(ImportError):
     from packaging.specifiers import SpecifierSet
 
 OPTION = "controller_download_python"
-# Maps Kubespray 2.N to the minor version of its ansible-core. It serves only the check before the clone; the
-# installation reads the requirement from the clone.
-RELEASE_CORES = {29: 17, 30: 17, 31: 18, 32: 19}
-_RELEASE = re.compile(r"(?:v|release-)(2\.([0-9]{1,3})(?:\.[0-9]+)?)")
+# Maps a minor release of Kubespray to the minor version of its ansible-core. It serves only the check before the
+# clone; the installation reads the requirement from the clone.
+RELEASE_CORES = {"2.29": 17, "2.30": 17, "2.31": 18, "2.32": 19}
 
 
 def expected(version: str) -> Kubespray | None:
@@ -46,10 +44,10 @@ def expected(version: str) -> Kubespray | None:
         except (collection.KubesprayError, OSError):
             # The installation plan reports this error.
             return None
-    found = _RELEASE.fullmatch(collection.pinned(version)[0])
-    if not found or not (core := RELEASE_CORES.get(int(found[2]))):
+    number = collection.number_of(version)
+    if not (core := RELEASE_CORES.get(".".join(number.split(".")[:2]))):
         return None
-    return Kubespray(Path(), found[1], SpecifierSet(f">=2.{core}.0,<2.{core + 1}.0"))
+    return Kubespray(Path(), number, SpecifierSet(f">=2.{core}.0,<2.{core + 1}.0"))
 
 
 def choose(

@@ -24,7 +24,7 @@ from pathlib import Path
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Command, Fix
 
-from ..collection import DEFAULT_VERSION, Kubespray
+from ..collection import EXAMPLE, Kubespray
 from . import install_commands
 from .core_pythons import CORE_PYTHONS
 
@@ -176,7 +176,7 @@ def wanted(
     if is_too_old(window):
         raise PythonError(
             f"Kubespray {kubespray.version} requires ansible-core {kubespray.window}; this collection runs on "
-            f"{next(iter(CORE_PYTHONS))} and later. Choose a newer Kubespray, such as {DEFAULT_VERSION}."
+            f"{next(iter(CORE_PYTHONS))} and later. Choose a newer Kubespray, such as {EXAMPLE}."
         )
     pythons = [*filter(None, [probe(asked_for)])] if asked_for else on_this_machine(search_path)
     if directory and not asked_for:

@@ -93,7 +93,12 @@ def extra_requirements(ara: bool) -> list[str]:
     return [DISTLIB, ARA] if ara else [DISTLIB]
 
 
-def check(release: Path, ara: bool) -> ValidRelease:
+def core_requirements(kubespray: _kubespray.Kubespray, core: str) -> list[str]:
+    """Return the requirement for this version of ansible-core, or none if it is empty or suits another Kubespray."""
+    return [f"ansible-core=={core}"] if core and kubespray.ansible_core.contains(core) else []
+
+
+def check(release: Path, ara: bool, pinned_core: str = "") -> ValidRelease:
     """Verify a release against its Kubespray's requirements, and return the versions. Raises ReleaseError."""
     python = _python_version(release)
     try:
@@ -111,7 +116,8 @@ def check(release: Path, ara: bool) -> ValidRelease:
     minor = python.rpartition(".")[0]
     libraries = release / "venv" / "lib" / f"python{minor}" / "site-packages"
     packages = _packages(libraries)
-    for requirement in [*wanted, *map(Requirement, extra_requirements(ara))]:
+    ours = [*extra_requirements(ara), *core_requirements(kubespray, pinned_core)]
+    for requirement in [*wanted, *map(Requirement, ours)]:
         mistakes += _mistakes(packages.get(_normal(requirement.name)), requirement)
     core = packages.get("ansible-core")
     mistakes += _mistakes(core, Requirement(f"ansible-core{kubespray.ansible_core}"))

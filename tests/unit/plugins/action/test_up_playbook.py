@@ -67,12 +67,6 @@ def test_up_without_a_terminal_names_the_missing_variable_instead_of_prompting(
         in done.stdout.replace(f"{tmp_path}/", "")
     )
     assert "- k8n_nods: this is not a k8n.cluster variable; did you mean k8n_nodes?" in done.stdout
-    done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2")
-    assert (
-        "Kubespray is not installed. Set kubespray_version=v2.31.0 (or another tag, branch or "
-        "checkout path) to install "
-        f"it into {tmp_path}/cluster with its dependencies." in done.stdout
-    )
     assert not (tmp_path / "cluster").exists()
 
 
@@ -211,7 +205,7 @@ def with_mock_ssh(folder, monkeypatch, script, *options):
     (folder / "bin/ssh").chmod(0o755)
     (folder / "keys").write_text(f"192.0.2.31,192.0.2.32 ssh-ed25519 {KEY}\n")
     monkeypatch.setenv("PATH", str(folder / "bin"), prepend=":")
-    given = "k8n_nodes=192.0.2.31-32 k8n_user=admin k8n_known_hosts=keys kubespray_version=v2.31.0"
+    given = "k8n_nodes=192.0.2.31-32 k8n_user=admin k8n_known_hosts=keys"
     return up(folder, "-e", f"{given} k8n_kubespray_source={folder}/bin", *options).stdout
 
 
@@ -277,6 +271,22 @@ def test_proxy_mode_follows_the_settings_until_a_host_has_a_kubelet(tmp_path, mo
     assert yaml.safe_load(path.read_text()) == {"kube_proxy_mode": "nftables"}
     assert "kube_proxy_scheduler is a setting of ipvs mode" in run(ipvs_only)
     assert not path.exists()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("version", "mode"), [("", "nftables"), ("2.32.0", "nftables"), ("2.31.0", "iptables")]
+)
+def test_first_run_chooses_the_proxy_mode_for_the_default_release_or_a_directory(
+    tmp_path, monkeypatch, version, mode
+):
+    for name, text in {**KUBESPRAY, "galaxy.yml": f"version: {version}"}.items():
+        (tmp_path / "checkout" / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / "checkout" / name).write_text(text)
+    # The missing wheelhouse stops the installation before it starts.
+    given = f"kube_network_plugin=flannel controller_wheelhouse=none kubespray_version={version and './checkout'}"
+    script = "echo Linux 6.8.0; echo nftables v1.0.9"
+    assert f"will use {mode} mode" in with_mock_ssh(tmp_path, monkeypatch, script, "-e", given)
 
 
 def after_the_recap(output):

@@ -6,12 +6,12 @@
 
 from __future__ import annotations
 
-import json
 import re
 from pathlib import Path
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.mistakes import InitError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.pin import Pin
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.source import (
     CURRENT,
     Source,
@@ -21,8 +21,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import coll
 
 PUBLIC = collection.SOURCE
 HOW = (
-    "Set kubespray_version=TAG (such as kubespray_version=v2.31.0) or kubespray_version=PATH (a "
+    "Set kubespray_version=TAG (such as kubespray_version=v2.32.0) or kubespray_version=PATH (a "
     "Kubespray checkout), or run k8n.cluster.controller first."
+)
+CREDENTIALS = (
+    "k8n_kubespray_source contains credentials or a token, which git would expose to every user of this machine. "
+    "Remove them from the URL, and use git's credential store."
+    "\nRun on the control node:\n  git config --global credential.helper store"
 )
 
 
@@ -40,57 +45,54 @@ def with_kubespray(tmp_path, kubespray):
     return directory
 
 
+def fetched(release, source=PUBLIC):
+    return Source(Pin(release, source), fetch=True)
+
+
 def test_kubespray_tag_is_fetched_from_the_public_repository_by_default(empty):
-    assert choose("v2.29.0", "", empty, None) == Source(None, PUBLIC, "v2.29.0")
+    assert choose("v2.29.0", "", empty, None) == fetched("v2.29.0")
 
 
-def test_kubespray_version_defaults_to_that_of_the_installed_collection(empty, kubespray):
-    installed = kubespray("2.31.0", {"inventory/sample/group_vars/all/all.yml": None})
-    assert choose("", "", empty, installed) == Source(None, PUBLIC, "v2.31.0")
-    assert choose("installed", "", empty, installed) == Source(None, PUBLIC, "v2.31.0")
+@pytest.mark.parametrize(("number", "release"), collection.SUPPORTED.items())
+def test_kubespray_version_defaults_to_that_of_the_installed_collection(
+    empty, kubespray, number, release
+):
+    installed = kubespray(number, {"inventory/sample/group_vars/all/all.yml": None})
+    assert choose("", "", empty, installed) == fetched(release)
+    assert choose("installed", "", empty, installed) == fetched(release)
 
 
 def test_kubespray_in_the_cluster_directory_is_preferred_unless_another_version_is_requested(
     with_kubespray, kubespray
 ):
     checkout = kubespray("2.30.0")
-    assert choose("", "", with_kubespray, kubespray("2.31.0")) == Source(checkout)
-    assert choose("v2.30.0", "", with_kubespray, None) == Source(checkout)
-    assert choose("installed", "", with_kubespray, checkout) == Source(checkout)
-    assert choose("v2.31.0", "", with_kubespray, None) == Source(None, PUBLIC, "v2.31.0")
+    assert choose("", "", with_kubespray, kubespray("2.31.0")).path == checkout
+    assert choose("v2.30.0", "", with_kubespray, None).path == checkout
+    assert choose("installed", "", with_kubespray, checkout).path == checkout
+    assert choose("v2.31.0", "", with_kubespray, None) == fetched("v2.31.0")
 
 
-def test_pinned_commit_must_match_the_installed_kubespray(with_kubespray, empty, kubespray):
-    commit = "a" * 40
-    assert choose(f"v2.29.0@{commit}", "", empty, None, "2.29.0") == Source(
-        None, PUBLIC, "v2.29.0", commit
+def test_committed_release_outranks_the_installed_ones(with_kubespray, kubespray):
+    """Otherwise init in a clone with an older installation would revert the committed sample."""
+    mirror = "https://example.org/mirror.git"
+    (with_kubespray / "kubespray.cfg").write_text(
+        f"[kubespray]\nrelease = v2.32.0\nsource = {mirror}\n"
     )
-    with pytest.raises(InitError) as raised:
-        choose(f"v2.30.0@{commit}", "", with_kubespray, None)
-    assert raised.value.mistakes == (
-        f"kubespray_version: the Kubespray in this directory is a local copy, not {commit}. Run "
-        "k8n.cluster.controller with this kubespray_version first.",
-    )
-    here = kubespray("2.30.0").parent
-    (here / "release.json").write_text(
-        json.dumps(
-            {
-                "path": str(here),
-                "origin": {"kind": "tag", "version": "v2.31.0", "place": "/k", "identity": commit},
-            }
-        )
-    )
-    assert choose(f"v2.30.0@{commit}", "", with_kubespray, None) == Source(kubespray("2.30.0"))
+    assert choose("", "", with_kubespray, kubespray("2.31.0")) == fetched("v2.32.0", mirror)
+    assert choose("", "", with_kubespray, None, last="2.32.0") == Source(Pin("v2.32.0", mirror))
 
 
 def test_sample_inventory_is_not_fetched_again_for_the_same_kubespray_version(empty):
-    assert choose("v2.31.0", "", empty, None, last="2.31.0") == Source(None)
-    assert choose("v2.31.0", "", empty, None, last="2.30.0").version == "v2.31.0"
+    assert not choose("v2.31.0", "", empty, None, last="2.31.0").fetch
+    assert choose("v2.31.0", "", empty, None, last="2.30.0").fetch
+    assert choose(f"v2.31.0@{'a' * 40}", "", empty, None, last="2.31.0").fetch
 
 
 def test_kubespray_version_given_as_a_path_uses_that_checkout_without_fetching(empty, kubespray):
     checkout = kubespray("2.32.0")
-    assert choose(str(checkout), "", empty, None) == Source(checkout)
+    assert choose(str(checkout), "", empty, None) == Source(
+        Pin("v2.32.0", directory=str(checkout)), checkout
+    )
 
 
 def test_error_for_an_unreadable_checkout_does_not_suggest_removing_it(empty, kubespray):
@@ -104,13 +106,14 @@ def test_error_for_an_unreadable_checkout_does_not_suggest_removing_it(empty, ku
     )
 
 
-def test_local_repository_path_is_converted_to_a_file_url(empty, tmp_path):
-    assert choose("v2.29.0", str(tmp_path), empty, None).repository == f"file://{tmp_path}"
+def test_local_repository_path_is_made_absolute(empty, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path.parent)
+    assert choose("v2.29.0", tmp_path.name, empty, None) == fetched("v2.29.0", str(tmp_path))
 
 
 @pytest.mark.parametrize("url", ["git@github.com:k/k.git", "https://h/k.git", "ssh://git@h:22/k"])
 def test_git_urls_are_accepted_unchanged(empty, url):
-    assert choose("master", url, empty, None).repository == url
+    assert choose("master", url, empty, None) == fetched("master", url)
 
 
 @pytest.mark.parametrize(
@@ -133,7 +136,7 @@ def test_git_urls_are_accepted_unchanged(empty, url):
         ),
         ("-x", "", f"kubespray_version: '-x' is not the name of a tag or branch. {HOW}"),
         ("v1..v2", "", f"kubespray_version: 'v1..v2' is not the name of a tag or branch. {HOW}"),
-        ("v2", "-x", "k8n_kubespray_source: '-x' is not a repository; give a git URL or a path."),
+        ("v2", "-x", "k8n_kubespray_source is neither the URL nor the path of a git repository."),
         (
             "v2",
             "/nonexistent",
@@ -142,20 +145,17 @@ def test_git_urls_are_accepted_unchanged(empty, url):
         (
             "v2",
             "https://me:secret@h/k.git",
-            "k8n_kubespray_source: the URL contains credentials. Remove them, and use a git credential helper."
-            "\nRun on the control node:\n  git config --global credential.helper store",
+            CREDENTIALS,
         ),
         (
             "v2",
             "https://secret@h/k.git",
-            "k8n_kubespray_source: the URL contains credentials. Remove them, and use a git credential helper."
-            "\nRun on the control node:\n  git config --global credential.helper store",
+            CREDENTIALS,
         ),
         (
             "v2",
             "HTTPS://me:a secr@et@h/k.git",
-            "k8n_kubespray_source: the URL contains credentials. Remove them, and use a git credential helper."
-            "\nRun on the control node:\n  git config --global credential.helper store",
+            CREDENTIALS,
         ),
     ],
 )  # fmt: skip

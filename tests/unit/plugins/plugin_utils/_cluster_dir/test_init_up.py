@@ -37,7 +37,7 @@ def test_up_playbook_rejects_the_inventory_and_limit_options():
 @pytest.mark.parametrize(
     ("inside", "wanted", "installed", "needed"),
     [
-        (False, "", None, None),
+        (False, "", None, True),
         (False, "", "2.31.0", False),
         (True, "", None, False),
         # With kubespray_version=installed, up never installs. If no Kubespray is installed, init reports that later.
@@ -55,7 +55,7 @@ def test_up_playbook_installs_kubespray_unless_the_installed_one_satisfies_the_r
 ):
     if inside:
         (tmp_path / source.CURRENT).mkdir(parents=True)
-    assert up.needs_controller(tmp_path, wanted, installed) is needed
+    assert up.needs_controller(tmp_path, wanted, None, installed, True) is needed
 
 
 def run(argv, become=False, extra=(), path=DIRECTORY):
@@ -106,8 +106,8 @@ def test_site_yml_runs_with_the_ansible_installed_in_the_cluster_directory(tmp_p
     [
         (False, "v2.31.0", "2.31.0", True),
         (False, "installed", "2.30.0", True),
-        (False, "", "2.31.0", True),
-        # The user decides whether the tested release replaces another one.
+        (False, "", "2.32.1", True),
+        # The user decides whether the default release replaces another one.
         (False, "", "2.30.0", None),
         (True, "", "2.31.0", False),
     ],
@@ -117,4 +117,11 @@ def test_up_playbook_does_not_keep_a_kubespray_that_cannot_run(
 ):
     if inside:
         (tmp_path / source.CURRENT).mkdir(parents=True)
-    assert up.needs_controller(tmp_path, wanted, installed, is_usable=False) is needed
+    assert up.needs_controller(tmp_path, wanted, None, installed, is_usable=False) is needed
+
+
+def test_up_installs_the_committed_release_unless_it_is_in_use(tmp_path, kubespray):
+    (tmp_path / "kubespray.cfg").write_text("[kubespray]\nrelease = v2.31.0\n")
+    assert up.needs_controller(tmp_path, "", None, None, False)
+    assert up.needs_controller(tmp_path, "", kubespray("2.32.1"), "2.32.1", True)
+    assert not up.needs_controller(tmp_path, "", kubespray("2.31.0"), "2.31.0", True)

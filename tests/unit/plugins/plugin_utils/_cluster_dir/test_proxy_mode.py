@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.login imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.proxy_mode import Choice
 
 DEBIAN_13 = "Linux 6.12.48+deb13-amd64\r\nnftables v1.1.3 (Commodore Bullmoose #4)\r\n"
-FLANNEL = {"kube_network_plugin": "flannel", "kubespray_version": "v2.32.0"}
+FLANNEL = {"kube_network_plugin": "flannel"}
 SAMPLE = "group_vars/k8s_cluster/k8s-cluster.yml"
 UPSTREAM = "kube_proxy_mode: ipvs\nkube_proxy_strict_arp: false\n"
 
@@ -35,15 +35,12 @@ def host(variables, output=DEBIAN_13, is_node=True, address="192.0.2.1"):
         ({"calico_nftable_mode": "Disabled"}, "iptables", "Calico"),
         ({"calico_nftable_mode": "Enabled"}, "nftables", "support it"),
         (FLANNEL, "nftables", "support it"),
-        ({"kube_network_plugin": "flannel"}, "iptables", "1.36"),
         ({**FLANNEL, "kube_network_plugin": "kube-router"}, "nftables", "support it"),
         ({"kube_network_plugin": "cilium"}, "iptables", "not been tested"),
         ({**FLANNEL, "kube_proxy_masquerade_all": "True"}, "iptables", "masquerade_all"),
         ({**FLANNEL, "kube_version": "1.35.8"}, "iptables", "1.36"),
         ({**FLANNEL, "kube_version": "unknown"}, "iptables", "1.36"),
         ({**FLANNEL, "kube_version": "1.36.0"}, "nftables", "support it"),
-        ({**FLANNEL, "kubespray_version": "v2.31.0"}, "iptables", "1.36"),
-        ({**FLANNEL, "kubespray_version": "/srv/kubespray"}, "iptables", "1.36"),
         ({**FLANNEL, "kube_proxy_strict_arp": "False"}, "nftables", "support it"),
         ({"kube_proxy_mode": "ipvs"}, "", "your variables"),
         ({"kube_proxy_strict_arp": "True"}, "", "kube_proxy_strict_arp"),
@@ -53,7 +50,7 @@ def host(variables, output=DEBIAN_13, is_node=True, address="192.0.2.1"):
     ],
 )
 def test_mode_suits_the_settings(variables, mode, reason):
-    choice = proxy_mode.choose([host(variables)])
+    choice = proxy_mode.choose([host(variables)], kubespray="2.32.1")
     assert choice.mode == mode
     assert reason in choice.reason
 
@@ -71,17 +68,31 @@ def test_mode_suits_the_settings(variables, mode, reason):
 @pytest.mark.parametrize("is_node", [True, False])
 def test_one_old_host_selects_iptables(output, needs, is_node):
     old = host(FLANNEL, output, is_node, "192.0.2.2")
-    assert proxy_mode.choose([host(FLANNEL), old]) == Choice(
+    assert proxy_mode.choose([host(FLANNEL), old], kubespray="2.32.1") == Choice(
         "iptables", f"nftables mode needs {needs} or later, which 192.0.2.2 lacks"
     )
 
 
 def test_dedicated_etcd_host_does_not_count_as_a_calico_node():
-    assert proxy_mode.choose([host(FLANNEL), host({}, is_node=False)]).mode == "nftables"
+    assert (
+        proxy_mode.choose([host(FLANNEL), host({}, is_node=False)], "", "2.32").mode == "nftables"
+    )
 
 
 def test_sample_of_an_older_kubespray_selects_iptables():
     assert proxy_mode.choose([host(FLANNEL)], kubespray="2.31.0").mode == "iptables"
+
+
+def test_unknown_release_is_not_called_old():
+    assert proxy_mode.choose([host(FLANNEL)]) == Choice(
+        "iptables", "nftables mode needs Kubernetes 1.36, and the version is not known yet"
+    )
+
+
+def test_retry_leaves_iptables_mode_only_for_the_nftables_data_plane_of_calico():
+    assert proxy_mode.choose([host(FLANNEL)], "iptables", "2.32.1").mode == "iptables"
+    calico = host({"calico_nftable_mode": "Enabled"})
+    assert proxy_mode.choose([calico], "iptables", "2.32.1").mode == "nftables"
 
 
 def test_earlier_choice_is_revised_unless_the_user_overrides_it():

@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.tests.unit import real_kubespray
 
 INSTALL = (
     f"{sys.executable} -m pip install distlib && ansible-galaxy collection install --force --no-deps "
-    "git+https://github.com/kubernetes-sigs/kubespray.git,v2.31.0"
+    "git+https://github.com/kubernetes-sigs/kubespray.git,dbaabc563a8eedea4d88e6715f0616592c2d41a7"
 )
 PLAYBOOK = "ansible-playbook k8n.cluster.controller -e k8n_dir=NAME && . NAME/activate"
 
@@ -110,10 +110,10 @@ def test_controller_playbook_is_suggested_if_pip_cannot_install(
 @pytest.mark.parametrize(
     ("core", "command"),
     [
-        ("2.18.0rc1", INSTALL),
-        ("2.18.19", INSTALL),
+        ("2.19.0rc1", INSTALL),
+        ("2.19.15", INSTALL),
         ("2.17.14", PLAYBOOK),
-        ("2.19.0", PLAYBOOK),
+        ("2.18.20", PLAYBOOK),
         ("2.21.6", PLAYBOOK),
         (None, PLAYBOOK),  # ansible-core runs from a source checkout
     ],
@@ -133,7 +133,7 @@ def test_separate_venv_is_suggested_if_ansible_core_is_incompatible(
 @real_kubespray.needs_tags
 def test_tested_ansible_core_version_is_the_one_that_the_tested_kubespray_requires() -> None:
     runtime = subprocess.run(
-        ["git", "show", f"{collection.DEFAULT_VERSION}:meta/runtime.yml"],
+        ["git", "show", f"{collection.revision(collection.DEFAULT_VERSION)}:meta/runtime.yml"],
         cwd=real_kubespray.REPOSITORY, capture_output=True, text=True, check=True,
     ).stdout  # fmt: skip
     assert f">={collection.DEFAULT_CORE}." in runtime

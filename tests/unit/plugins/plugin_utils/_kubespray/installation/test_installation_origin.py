@@ -56,7 +56,7 @@ def test_bare_commit_hash_is_rejected(version: str) -> None:
         origin.of_refs(REFS, version, SOURCE)
     assert str(caught.value) == (
         f"kubespray_version is '{version}', which is neither a tag nor a branch of {SOURCE}. To use a commit, name "
-        "the tag or branch that points to it (master@COMMIT, all 40 digits), or a directory in which it is checked "
+        "its tag or branch (master@COMMIT, all 40 digits), or a directory in which it is checked "
         "out (/path/to/kubespray)."
     )
 
@@ -85,7 +85,7 @@ def test_ref_names_are_not_treated_as_directories(version: str) -> None:
 @pytest.mark.parametrize("version", ["--upload-pack=x", "a b", "a;b", "-", "a\nb", "a:b", "v1^{}"])
 def test_ref_name_that_git_would_misinterpret_is_rejected(version: str) -> None:
     assert origin.name_mistakes(version) == [
-        f"kubespray_version is '{version}', which is not a tag ({collection.DEFAULT_VERSION}), a branch (master), a "
+        f"kubespray_version is '{version}', which is not a tag ({collection.EXAMPLE}), a branch (master), a "
         "directory (/path/to/kubespray) or 'installed'."
     ]
 
@@ -226,7 +226,7 @@ def test_missing_or_non_kubespray_directory_is_rejected(tmp_path: Path) -> None:
         f"kubespray_version: {tmp_path} is not a valid Kubespray checkout: Cannot read the Kubespray file "
         f"{tmp_path}/meta/runtime.yml: [Errno 2] No such file or directory: "
         f"'{tmp_path}/meta/runtime.yml'. Specify the "
-        "directory that contains galaxy.yml, or a release, such as v2.31.0."
+        "directory that contains galaxy.yml, or a release, such as v2.32.0."
     )
 
 
@@ -238,7 +238,7 @@ def test_kubespray_version_set_to_installed_fails_if_the_collection_is_missing(
         origin.installed()
     assert str(caught.value) == (
         "kubespray_version is 'installed', but the collection kubernetes_sigs.kubespray was not found in Ansible's "
-        f"collection paths. Specify a release instead, such as {collection.DEFAULT_VERSION}."
+        f"collection paths. Specify a release instead, such as {collection.EXAMPLE}."
     )
 
 
@@ -262,3 +262,14 @@ def test_fetch_checks_out_a_tag_without_its_history(checkout: Path, tmp_path: Pa
     assert subprocess.run(log, capture_output=True, check=True, text=True).stdout == "two\n"
     with pytest.raises(origin.OriginError, match=f"git cannot read {re.escape(str(checkout))}: "):
         origin.fetch(str(checkout), "v9.9.11", tmp_path / "none", "")
+
+
+def test_pinned_commit_is_fetched_after_its_branch_has_moved_on(checkout, tmp_path):
+    commit = origin.resolve("master", str(checkout), "").identity
+    git = ["git", "-C", str(checkout), "-c", "user.name=t", "-c", "user.email=t@t"]
+    subprocess.run([*git, "tag", "--delete", "v9.9.9"], check=True)
+    (checkout / "galaxy.yml").write_text("version: 9.9.10")
+    subprocess.run([*git, "commit", "-q", "-a", "-m", "two"], check=True)
+    assert origin.resolve(f"master@{commit}", str(checkout), "").identity == commit
+    origin.fetch(str(checkout), f"master@{commit}", tmp_path / "new", "")
+    assert collection.read(tmp_path / "new").version == "9.9.9"

@@ -82,17 +82,18 @@ def test_planning_an_installation_in_a_new_directory_writes_nothing(tmp_path: Pa
     assert not (tmp_path / "a").exists()
 
 
-def test_kubespray_defaults_to_the_tested_version_from_github(
+def test_kubespray_defaults_to_the_pinned_commit_from_github(
     tmp_path: Path, monkeypatch: Any
 ) -> None:
     asked: list[str] = []
 
     def refs(source: str, proxy: str) -> dict[str, str]:
         asked.append(source)
-        return {f"refs/tags/{collection.DEFAULT_VERSION}": "a" * 40}
+        return {f"refs/heads/{collection.pinned(collection.DEFAULT_VERSION)[0]}": "a" * 40}
 
     monkeypatch.setattr(origin, "remote_refs", refs)
-    assert make(tmp_path, "").origin.version == collection.DEFAULT_VERSION
+    found = make(tmp_path, "").origin
+    assert f"{found.version}@{found.identity}" == collection.DEFAULT_VERSION
     assert asked == [collection.SOURCE]
 
 
@@ -195,8 +196,7 @@ def test_upgrade_retains_the_previous_installation_and_removes_older_ones(tmp_pa
     assert (three.current, three.obsolete) == (two.release, [one.release])
     assert three.text().splitlines() == [
         f"Kubespray v3 (tag, 333333333333) from {collection.SOURCE} will be installed in {three.release}",
-        "This commit is not pinned. Compare it with a trusted source, then pin it with "
-        f"kubespray_version=v3@{'3' * 40}",
+        f"v3 is at commit {'3' * 40}, which is pinned from now on. Compare it with a trusted source",
         "Python packages are pinned by version only; set controller_lock_file to verify their hashes",
         f"It replaces {two.release}, which is kept for rollback",
         f"Older installation to remove: {one.release}",
@@ -394,3 +394,23 @@ def test_world_writable_parent_directory_is_rejected(tmp_path: Path) -> None:
         f"k8n_dir: all users may write to {tmp_path}/open: its mode is 0777, so the files in it can be replaced."
         f"\nRun on the control node:\n  chmod o-w {tmp_path}/open"
     ]
+
+
+def test_pinned_commit_of_a_branch_is_reused_without_network_access(tmp_path, monkeypatch):
+    first = complete(make(tmp_path, "dev"))
+    monkeypatch.delattr(origin, "remote_refs")
+    assert make(tmp_path, f"dev@{'d' * 40}").release == first.release
+
+
+@pytest.mark.parametrize(
+    ("core", "more", "is_ready"),
+    [
+        ("2.18.19", {}, True),
+        ("2.18.20", {}, False),
+        ("2.17.14", {}, True),
+        ("2.18.20", {"wheelhouse": "/"}, True),
+    ],
+)
+def test_pinned_ansible_core_counts_if_the_release_supports_it(tmp_path, core, more, is_ready):
+    complete(make(tmp_path))
+    assert make(tmp_path, ansible_core=core, **more).ready is is_ready

@@ -206,7 +206,7 @@ def test_kubespray_too_old_for_this_collection_is_rejected() -> None:
         pythons.wanted(kubespray(">=2.16.4,<2.17.0"), "", "")
     assert str(caught.value) == (
         "Kubespray 9.9.9 requires ansible-core >=2.16.4,<2.17.0; this collection runs on 2.17 and later. "
-        "Choose a newer Kubespray, such as v2.31.0."
+        "Choose a newer Kubespray, such as v2.32.0."
     )
 
 
