@@ -13,13 +13,12 @@ from collections.abc import Mapping
 from contextlib import ExitStack
 from pathlib import Path
 
-import _next
 import _place
 import yaml
 from _cluster import LabCluster
 from _place import Place
 from _programs import Say
-from _release import REPOSITORY, activated, missing
+from _release import REPOSITORY, activated
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "sessions"))
 from _environment import COLLECTIONS_PATH, installed_kubespray
@@ -59,11 +58,6 @@ def cluster(
     return made
 
 
-def lacks(release: str) -> str | None:
-    """Return a hint if neither this Kubespray release nor its stand-in is available, otherwise None."""
-    return None if _next.stands_in(release) else missing(release)
-
-
 def cluster_of(
     release: str,
     stack: ExitStack,
@@ -76,15 +70,8 @@ def cluster_of(
     # Delete the installed Kubespray afterwards: it takes half a gigabyte, and pytest keeps the directories of its last
     # three runs.
     stack.callback(shutil.rmtree, made.directory / ".k8n" / "controller", ignore_errors=True)
-    stands_in = _next.stands_in(release)
-    if stands_in:
-        say(f"Kubespray {release} is not in its repository here: a copy of master stands in for it")
-    made.install(str(_next.stand_in(made.folder)) if stands_in else release)
-    cluster(stack, _place.make(say, activated(made.directory)), kubespray, made, inventory)
-    if stands_in:
-        made.sets("etcd", 1)
-        _next.make_up_for_it(made.directory)
-    return made
+    made.install(release)
+    return cluster(stack, _place.make(say, activated(made.directory)), kubespray, made, inventory)
 
 
 def _source(kubespray: Path, folder: Path) -> dict[str, str]:

@@ -15,6 +15,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+import tempfile
 import uuid
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -32,13 +33,12 @@ import _supplied
 import _ubuntu_like
 import yaml
 from _cluster import LAB, RECORDER, ROOT, LabCluster, well
-from _release import REPOSITORY, WORKING_TREE
+from _release import DEFAULT, REPOSITORY, WORKING_TREE, collection, moved_on
 
 ADDRESSES = [f"10.107.70.{number}" for number in range(11, 15)]
 FIRST, SECOND, THIRD, SPARE = (f"node-{each.replace('.', '-')}" for each in ADDRESSES)
 # The hosts that differ from plain Debian, in a cluster with mixed hosts.
 UBUNTU_LIKE, HARDENED = SECOND, THIRD
-RELEASE = "v2.31.0"
 PASSWORD = "sudo-password-of-the-operator"
 HOME = "/home/server"
 # Maps a Kubespray variable to the component that its default value needs. The tests override the variable only because
@@ -52,7 +52,7 @@ NEEDS = {
 NOT_FORCED = ("force_etcd_cert_refresh", "upstream_dns_servers", "kube_proxy_mode")
 # Extra arguments for the README's `up` command, needed because the test hosts have no internet access and no terminal.
 OFFLINE = (
-    f"-e kubespray_version={HOME}/kubespray -e controller_wheelhouse={HOME}/wheels "
+    f"-e k8n_kubespray_source={HOME}/kubespray.git -e controller_wheelhouse={HOME}/wheels "
     "-e k8n_trust_host_keys=true"
 )
 
@@ -98,6 +98,7 @@ class DefaultCluster(LabCluster):
         return self.state / f"provisioning-{host}.json"
 
     def set_up_host(self, host):
+        self.said(host, _kernel_modules.NF_TABLES)
         if self.has_nodelocaldns:
             self.said(host, _kernel_modules.DUMMY)
         if self.has_mixed_hosts and host == UBUNTU_LIKE:
@@ -179,12 +180,14 @@ class DefaultCluster(LabCluster):
         if (self.directory / "activate").exists():
             well(self.paste(f"{install} ../k8n-cluster"))
 
-    def _supply(self, release):
-        """Put a Kubespray release and its wheels on the control node."""
-        well(self.shell("rm -rf kubespray"))
-        self.unpack(["git", "-C", REPOSITORY, "archive", release], "kubespray")
+    def _supply(self):
+        """Put a mirror of Kubespray's repository and the wheels of the default release on the control node."""
+        with tempfile.TemporaryDirectory() as scratch:
+            self.unpack(["tar", "-c", "-C", moved_on(Path(scratch)), "."], "kubespray.git")
+        commit = collection.revision(DEFAULT)
+        self.unpack(["git", "-C", REPOSITORY, "archive", commit, "requirements.txt"], ".")
         python = self.said(FIRST, "python3 -V").split()[1]
-        wheels = _place.cache() / f"wheels-{release}-{python}"
+        wheels = _place.cache() / f"wheels-{commit}-{python}"
         download = [
             sys.executable,
             "-m",
@@ -195,14 +198,14 @@ class DefaultCluster(LabCluster):
             "-d",
             wheels,
         ]
-        requirements = ["-r", self.home / "kubespray/requirements.txt", "distlib"]
+        requirements = ["-r", self.home / "requirements.txt", "distlib"]
         subprocess.run([*download, "--python-version", python, *requirements], check=True)
         self.unpack(["tar", "-c", "-C", wheels, "."], "wheels")
 
     def set_up_control_node(self):
         """Install Ansible and this collection on the control node as the README describes, but from local files."""
         self.attach()
-        self._supply(RELEASE)
+        self._supply()
         self.unpack(["tar", "-c", "-C", self.state, "id_ed25519"], ".ssh")
         install = "start/bin/pip install -q --no-index --find-links wheels ansible-core"
         well(self.shell(f"python3 -m venv start && {install}"))
@@ -255,11 +258,11 @@ class DefaultCluster(LabCluster):
         self.set_up_host(host)
 
 
-def described(say, kubernetes="", has_mixed_hosts=False):
+def described(say, kubernetes="", upgraded="", has_mixed_hosts=False):
     """Return a DefaultCluster without booting its hosts.
 
-    If `kubernetes` is set, the cluster starts on that older Kubernetes version. With `has_mixed_hosts`, one host is
-    hardened and one is like Ubuntu; the stage `up` then has to follow preflight's advice.
+    If `kubernetes` is set, the cluster starts on that older Kubernetes version, and can be upgraded to `upgraded`. With
+    `has_mixed_hosts`, one host is hardened and one is like Ubuntu; the stage `up` then has to follow preflight's advice.
     """
     supplied = _supplied.read()
     available = [variable for variable, name in NEEDS.items() if supplied.has(name)]
@@ -267,7 +270,8 @@ def described(say, kubernetes="", has_mixed_hosts=False):
     # mirror's URL can select. Otherwise keep Kubespray's default, and use the mock public servers.
     mirror = [] if kubernetes else ["containerd_registries_mirrors"]
     place = replace(
-        _place.make(say, defaults=[*NOT_FORCED, *available, *mirror]), is_public=not kubernetes
+        _place.make(say, defaults=[*NOT_FORCED, *available, *mirror], kubernetes=upgraded),
+        is_public=not kubernetes,
     )
     overrides = yaml.safe_load(place.settings["z-hosts.yml"])
     for variable in sorted(NEEDS.keys() & overrides.keys()):

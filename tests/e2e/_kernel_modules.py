@@ -25,12 +25,20 @@ EMPTY_PROC_MODULES = (
     "import builtins; builtins.open = lambda file, *args, _open=open, **options: "
     "_open('/dev/null' if file == '/proc/modules' else file, *args, **options)"
 )
+_BUILT_IN = f"""mkdir -p /lib/modules/$(uname -r) /usr/lib/python3/dist-packages
+echo kernel/$module.ko >> /lib/modules/$(uname -r)/modules.builtin
+test -e /proc/modules || echo {shlex.quote(EMPTY_PROC_MODULES)} > /usr/lib/python3/dist-packages/lab_modules.pth"""
+# For kube-proxy's nftables mode. The kernel has nf_tables, so only its entry in the list of built-in modules is a mock.
+NF_TABLES = f"""set -e
+nft list tables
+module=net/netfilter/nf_tables
+{_BUILT_IN}
+"""
 # For nodelocaldns, if the kernel has no dummy driver.
 DUMMY = f"""set -e
 ip link add probe type dummy && ip link del probe && exit
-mkdir -p /lib/modules/$(uname -r) /usr/lib/python3/dist-packages
-echo kernel/drivers/net/dummy.ko >> /lib/modules/$(uname -r)/modules.builtin
-test -e /proc/modules || echo {shlex.quote(EMPTY_PROC_MODULES)} > /usr/lib/python3/dist-packages/lab_modules.pth
+module=drivers/net/dummy
+{_BUILT_IN}
 echo {shlex.quote(UNIT)} > /etc/systemd/system/lab-dummy.service
 systemctl enable lab-dummy
 """

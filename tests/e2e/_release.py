@@ -8,8 +8,17 @@ from __future__ import annotations
 
 import os
 import subprocess
+import sys
 from pathlib import Path
 
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "sessions"))
+from _environment import this_collection_alone
+
+# The demo and the benchmarks run as scripts, without this collection on Python's path.
+sys.path.append(str(this_collection_alone()))
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
+
+DEFAULT = collection.DEFAULT_VERSION
 # The path of Kubespray's git repository, which tests/setup.sh provides. k8n.cluster.init also reads Kubespray's sample
 # inventory from it.
 REPOSITORY = Path(__file__).resolve().parent.parent.parent / ".cache" / "kubespray.git"
@@ -22,8 +31,8 @@ WORKING_TREE = (
 
 
 def has(version: str) -> bool:
-    """Whether the repository has this tag, branch or commit."""
-    commit = f"{version}^{{commit}}"
+    """Whether the repository has this tag, branch or NAME@COMMIT."""
+    commit = f"{collection.revision(version)}^{{commit}}"
     found = subprocess.run(
         ["git", "-C", str(REPOSITORY), "rev-parse", "-q", "--verify", commit, "--"],
         capture_output=True, check=False,
@@ -39,6 +48,23 @@ def missing(version: str) -> str | None:
         f"Kubespray {version} is not in .cache/kubespray.git. From a git checkout with all tags: "
         "K8N_KUBESPRAY_CHECKOUT=/path/to/kubespray make setup"
     )
+
+
+def moved_on(folder: Path) -> Path:
+    """Create a bare repository in which the branch of the default release is one commit past the pinned one."""
+    branch, commit = collection.pinned(DEFAULT)
+    git = ["git", "-C", str(folder), "-c", "user.name=test", "-c", "user.email=test@example.org"]
+    subprocess.run(["git", "init", "-q", "--bare", "-b", branch, str(folder)], check=True)
+    subprocess.run(
+        [*git, "fetch", "-q", "--depth=1", REPOSITORY.resolve().as_uri(), commit], check=True
+    )
+    # The later commit has no files, so nothing works if it is installed instead.
+    empty = subprocess.check_output([*git, "mktree"], input="", text=True).strip()
+    later = subprocess.check_output(
+        [*git, "commit-tree", "-m", "later", "-p", commit, empty], text=True
+    )
+    subprocess.run([*git, "update-ref", f"refs/heads/{branch}", later.strip()], check=True)
+    return folder
 
 
 def activated(directory: Path) -> dict[str, str]:

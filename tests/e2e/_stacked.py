@@ -54,11 +54,11 @@ class StackedCluster(LabCluster):
         self.hosts = {each["name"]: each["address"] for each in self.recorded()["hosts"]}
 
     def use(self, release):
-        """Install a Kubespray release in the cluster directory, and set the checksums of that release's downloads.
-
-        These are the steps that the upgrade_path playbook prints for the user.
-        """
         self.install(release)
+        self.update()
+
+    def update(self):
+        """Run init for the installed Kubespray release, and set the checksums of that release's downloads."""
         place = _place.make(self._say, activated(self.directory))
         self.versions = place.versions()
         given = {

@@ -13,7 +13,7 @@ from _cluster import LabCluster, assert_hosts
 from _kubernetes import assert_ready, items, kubectl
 from _place import Place
 
-OLD = "v2.30.0"
+OLD = "v2.31.0"
 
 
 def versions(cluster: LabCluster) -> set[str]:

@@ -18,6 +18,7 @@ import _place
 import _programs
 import pytest
 from _cluster import ROOT, LabCluster
+from _release import missing
 from _shared import IN_TURN
 
 pytest.register_assert_rewrite("stages")
@@ -121,7 +122,7 @@ def closed(
         if not release:
             place = request.getfixturevalue("place")
             there = _closed.cluster(stack, place, kubespray, made, inventory)
-        elif why := _closed.lacks(release):
+        elif why := missing(release):
             # Skip, because the requested release can only be installed from Kubespray's git repository, which lacks it.
             pytest.skip(why)
         else:

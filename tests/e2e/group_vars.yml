@@ -7,6 +7,8 @@ containerd_registries_mirrors:
   - prefix: "{{ registry_host }}"
     mirrors: [{host: "http://{{ registry_host }}", capabilities: [pull, resolve], skip_verify: true}]
 kube_network_plugin: flannel
+# A dependency of later Flannel releases is not served as a Go module, so they cannot be built for these tests.
+flannel_version: 0.28.4
 kube_proxy_mode: iptables
 # Use crictl, because Kubespray's default, nerdctl, cannot be built for these tests.
 image_command_tool: crictl

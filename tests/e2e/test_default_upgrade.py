@@ -21,7 +21,7 @@ STAGES = [
 
 @pytest.fixture(scope="module")
 def life(no_cluster, kubespray, say):
-    with living(_default.described(say, upgrades.PREVIOUS), STAGES, say) as made:
+    with living(_default.described(say, upgrades.PREVIOUS, upgrades.UPGRADED), STAGES, say) as made:
         yield made
 
 

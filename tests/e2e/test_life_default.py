@@ -13,6 +13,7 @@ import pytest
 from _life import Stage, living
 from _sequences import play
 from stages import (
+    control_plane,
     encryption,
     evidence,
     guards,
@@ -29,6 +30,8 @@ from stages import (
 STAGES = [
     Stage(installation.up, checkpoint=True),
     Stage(settings.manual_edits, branch=True),
+    Stage(settings.kubelet_setting_in_waves, branch=True),
+    Stage(control_plane.failed_joins, branch=True),
     Stage(encryption.encrypt, checkpoint=True),
     Stage(encryption.old_snapshot_and_saved_key, branch=True),
     Stage(encryption.old_snapshot_without_the_key, branch=True),
@@ -83,5 +86,5 @@ def test_every_e2e_invariant_check_fails_on_a_deliberately_broken_cluster(life):
 @pytest.mark.parametrize("seed", os.environ.get("K8N_E2E_SEEDS", "1 2").split())
 def test_sequence(life, say, seed):
     """Run a random sequence of operations and faults. An even seed starts from the stage that encrypts Secrets."""
-    life.go_to(STAGES[0 if int(seed) % 2 else 2])
+    life.go_to(STAGES[0] if int(seed) % 2 else Stage(encryption.encrypt, checkpoint=True))
     play(life, say, seed)

@@ -15,7 +15,7 @@ import pytest
 from _cluster import HERE, well
 from _kubernetes import assert_ready, assert_web, items, kubectl, ready, settles
 from _plain import PASSWORD, PlainCluster, operator_home
-from _release import missing
+from _release import collection, missing
 from _upgrade import version_of
 
 ADDRESSES = ["10.107.66.11", "10.107.66.12", "10.107.66.13"]
@@ -24,7 +24,7 @@ SECRET = "/registry/secrets/default/kept"
 
 @pytest.fixture(scope="module")
 def cluster(no_cluster, kubespray, say):
-    release = f"v{version_of(kubespray)}"
+    release = collection.revision(collection.selecting(version_of(kubespray)))
     # Skip if Kubespray's git repository is missing: the test needs the sample inventory, which the installed collection
     # lacks.
     if reason := missing(release):

@@ -19,7 +19,7 @@ from _drill import steps
 from _kubernetes import KUBECTL
 from _runners import FIRST, RUNNERS
 from _upgrade import assert_upgraded, versions
-from stages.upgrades import GATE, PREVIOUS
+from stages.upgrades import GATE, PREVIOUS, UPGRADED
 
 NODES, WORKERS = _runners.NODES[:4], _runners.WORKERS[:3]
 
@@ -66,8 +66,9 @@ def test_workers_join_even_if_one_runner_host_is_killed_during_its_batch(cluster
 
 
 def test_upgrade_resumes_with_the_cordoned_node_after_its_runner_host_is_killed(
-    cluster, joined, place
+    cluster, joined, say
 ):
+    place = _place.make(say, kubernetes=UPGRADED)
     assert versions(cluster) == {f"v{PREVIOUS}"}
     use(cluster, place)
     # Remove the feature gate, which the new Kubernetes version rejects. The upgrade must then also remove it from

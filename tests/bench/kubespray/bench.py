@@ -29,6 +29,7 @@ from runs import ROOT, Bench, Cost, set_up
 # isort: split
 import _closed
 import _place
+import _release
 from _cluster import LabCluster
 
 DELAY = [sys.executable, str(ROOT / "tests" / "lab" / "delay.py")]
@@ -66,7 +67,7 @@ def main(places: Sequence[str], settings: Sequence[str], rounds: int, release: s
     If `release` is set, use that Kubespray release instead of the installed one.
     """
     kubespray = set_up()
-    if release and (why := _closed.lacks(release)):
+    if release and (why := _release.missing(release)):
         sys.exit(why)
     # Entries of PLACES with the same network differ only in latency, so boot their hosts only once.
     for network in dict.fromkeys(PLACES[name].network for name in places):

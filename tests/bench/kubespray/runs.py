@@ -24,10 +24,10 @@ ROOT = HERE.parent.parent.parent
 sys.path.insert(0, str(ROOT / "tests" / "e2e"))
 
 import _closed  # noqa: E402 # found by the line above
-import _next  # noqa: E402 # found by the line above
 import _release  # noqa: E402 # found by the line above
 from _cluster import LabCluster  # noqa: E402 # found by the line above
 from _environment import COLLECTIONS, KUBESPRAY  # noqa: E402 # _closed has put it on the path
+from _release import collection  # noqa: E402 # found like _release
 
 # The name of the play at which Kubespray's cluster.yml is cut off. Only the plays before it are measured.
 NEXT_PLAY = "Install Kubernetes nodes"
@@ -101,7 +101,7 @@ class Bench:
             ["python", "-c", "from ansible.release import __version__; print(__version__)"],
             env=self.environment, capture_output=True, text=True, check=True,
         ).stdout.strip()  # fmt: skip
-        return core, self._tag() + (" (stand-in)" if _next.stands_in(self.release) else "")
+        return core, self._tag()
 
     def converge(self) -> None:
         """Prepare the hosts and run Kubespray once, so that all measured runs make the same changes."""
@@ -205,13 +205,11 @@ class Bench:
             shutil.copy(HERE / "reference.cfg", path)
         else:
             path.write_text(self._kubesprays_own(), encoding="utf-8")
-        if _next.stands_in(self.release):
-            _next.allow_conditionals(path)
         return path
 
     def _kubesprays_own(self) -> str:
         """Return the ansible.cfg from Kubespray's repository, since the collection does not include it."""
-        version = _next.MASTER if _next.stands_in(self.release) else self._tag()
+        version = collection.revision(self._tag())
         done = subprocess.run(
             ["git", "-C", str(_release.REPOSITORY), "show", f"{version}:ansible.cfg"],
             capture_output=True, text=True, check=True,
@@ -220,4 +218,4 @@ class Bench:
 
     def _tag(self) -> str:
         manifest = json.loads((self.kubespray / "MANIFEST.json").read_text(encoding="utf-8"))
-        return self.release or f"v{manifest['collection_info']['version']}"
+        return self.release or collection.selecting(manifest["collection_info"]["version"])

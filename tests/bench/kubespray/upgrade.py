@@ -75,7 +75,9 @@ def ours(cluster):
 def main():
     """Run the benchmark, and return 1 if a time target is missed."""
     set_up()
-    with living(_default.described(say, upgrades.PREVIOUS), [FIRST], say) as life:
+    with living(
+        _default.described(say, upgrades.PREVIOUS, upgrades.UPGRADED), [FIRST], say
+    ) as life:
         life.run(FIRST)
         say(f"up: {(up := life.cluster.up_seconds):.0f} s")
         plain = baseline(before_upgrade(life))

@@ -62,9 +62,9 @@ def old_snapshot_and_saved_key(cluster):
     token = (cluster.directory / "credentials/kube_encrypt_token.creds").read_text().strip()
     kubectl(cluster, "create secret generic newest --from-literal=word=abc")
     lose_the_control_plane_host(cluster, OLD)
-    record = {**cluster.recorded(), "versions": {"kubernetes": "1.34.3", "kubespray": "2.30.0"}}
+    record = {**cluster.recorded(), "versions": {"kubernetes": "1.35.4", "kubespray": "2.31.0"}}
     (cluster.directory / ".k8n/deployed.json").write_text(json.dumps(record))
-    cluster.set_variables(kube_version="1.34.3", kube_encrypt_secret_data=True)
+    cluster.set_variables(kube_version="1.35.4", kube_encrypt_secret_data=True)
     save = "mkdir -p credentials && echo {} > credentials/kube_encrypt_token.creds"
     well(cluster.paste(save.format(token[::-1])))
 

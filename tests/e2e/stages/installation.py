@@ -14,6 +14,7 @@ from _fixes import printed
 from _hardened import assert_hardened
 from _kubernetes import assert_ready, items, kubectl, ready
 from _place import name_server
+from _release import DEFAULT
 
 RESET = ("ansible-playbook", "k8n.cluster.reset", "-b", "-e")
 
@@ -26,9 +27,13 @@ def up(cluster):
     ran = cluster.deploy()
     well(ran)
     assert_hardened(cluster, HARDENED)
-    assert "kube-proxy will use iptables mode" in ran.output
+    assert f"release = {DEFAULT}\n" in (cluster.directory / "kubespray.cfg").read_text()
+    assert "Workload test passed: pods ran on 3 of 3 nodes" in ran.output
+    # The retry keeps the first run's choice.
+    mode = "iptables" if cluster.network_plugin == "calico" else "nftables"
+    assert all(f"kube-proxy will use {mode} mode" in each.output for each in (stopped, ran))
     for host in cluster.hosts:
-        assert cluster.said(host, "curl -s http://127.0.0.1:10249/proxyMode") == "iptables"
+        assert cluster.said(host, "curl -s http://127.0.0.1:10249/proxyMode") == mode
     result = ran.output.rpartition("PLAY RECAP")[2]
     assert "The kubeconfig is " in result
     assert result.rstrip().endswith(" && . ./activate")
@@ -83,7 +88,7 @@ def reset_and_deploy(cluster):
     assert ready(cluster) == {*cluster.hosts}
     # Simulate a reboot, which clears Kubespray's download directory.
     cluster.said(THIRD, "rm -rf /tmp/releases")
-    # Simulate the table of kube-proxy's nftables mode, which Kubespray's reset leaves behind.
+    # Kubespray's reset leaves the table of kube-proxy's nftables mode behind. Create it if the mode is iptables.
     cluster.said(SECOND, "nft add table ip kube-proxy")
     well(cluster.run(*RESET, "k8n_reset=cluster.local"))
     for path in ("/etc/kubernetes", "/var/lib/etcd/member", "/usr/local/bin/kubelet"):

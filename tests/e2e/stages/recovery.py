@@ -32,7 +32,7 @@ from _kubernetes import (
 
 CAS = "sha256sum /etc/ssl/etcd/ssl/ca.pem /etc/ssl/etcd/ssl/ca-key.pem /etc/kubernetes/ssl/ca.crt"
 # The version and commit of the previous release.
-LAST_RELEASE = ("0.4.0", "5d82df18")
+LAST_RELEASE = ("0.5.0", "c3efba21")
 PROCESSES = "systemctl show -p MainPID etcd kubelet containerd"
 
 

@@ -115,6 +115,13 @@ def _narrow(cluster, tags, restarts, **variables):
     return ran
 
 
+def kubelet_setting_in_waves(cluster):
+    _step, ran = change(cluster, kubelet_max_pods=99)
+    assert "WAVE 2" in ran.output
+    for node in items(cluster, "nodes"):
+        assert node["status"]["allocatable"]["pods"] == "99"
+
+
 def narrow_settings(cluster):
     """Apply eight kinds of setting with partial Kubespray runs (--tags and --limit).
 

@@ -23,7 +23,8 @@ from _upgrade import cordoned, drained, versions
 
 from .installation import copy_snapshots
 
-PREVIOUS = "1.34.3"
+# This upgrade also takes etcd from 3.5 to 3.6.
+PREVIOUS, UPGRADED = "1.34.3", "1.35.4"
 # A feature gate that Kubernetes 1.35 has removed.
 GATE = "SizeMemoryBackedVolumes"
 SETTING = f"kube_feature_gates: [{GATE}=true]"
@@ -68,6 +69,7 @@ def closed_terminal(cluster):
     cluster.configure(cluster.newest_place, SETTING)
     assert GATE in str(refusals(cluster))
     cluster.configure(cluster.newest_place)
+    _v2_key(cluster)
     cluster.said(FIRST, OTHER_REMOVALS)
     cluster.said(
         FIRST, f"cat > /run/late.sh << 'END'\n{LATE_LEADER}\nEND\nsystemd-run sh /run/late.sh"
@@ -102,6 +104,16 @@ def closed_terminal(cluster):
     assert not any(wave >= {SECOND, THIRD} for wave in waves)
     assert {SECOND, SPARE} in waves
     kubectl(cluster, f"taint node {SPARE} reserved-")
+
+
+def _v2_key(cluster):
+    """etcd 3.6 rejects keys in the v2 store, so plan refuses until the printed command has deleted them."""
+    login = "--cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY"
+    put = f"curl --fail {login} -X PUT -d value=x $ETCDCTL_ENDPOINTS/v2/keys/coreos.com/network"
+    cluster.said(FIRST, f". /etc/etcd.env; {put}")
+    assert "coreos.com" in str(refusals(cluster))
+    (fix,) = (each.line for each in printed(cluster.outputs[-1]) if each.where == FIRST)
+    cluster.run_printed(FIRST, fix)
 
 
 def _hang_up_during_kubeadm(cluster, command):

@@ -6,15 +6,16 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 
 import _invariants
 from _asked import api, ask_a_service, assert_no_request_lost, outages
-from _cluster import DEPLOY, NO_DOWNLOADS, SNAPSHOT, apply_until, assert_hosts, well
-from _default import RELEASE
+from _cluster import DEPLOY, NO_DOWNLOADS, PLAN, SNAPSHOT, apply_until, assert_hosts, well
 from _drill import refusals, resume_command, steps
 from _fixes import printed
 from _kubernetes import assert_ready, assert_web, kubectl
+from _release import DEFAULT
 from _stacked import ADDRESSES, CONTROL_PLANE, FIRST, SECOND
 from _upgrade import OLD, assert_upgraded, cordoned, drained, versions
 
@@ -40,14 +41,15 @@ def deploy_previous_release(cluster):
 
 
 def upgrade(cluster):
-    """Upgrade to the next Kubespray release, without a failed request to a Service.
+    """Upgrade to the default Kubespray release, without a failed request to a Service.
 
     The upgrade is refused at first. Once it runs, it is killed while it drains the second host, and then resumed.
     """
     ask_a_service(cluster, FIRST)
-    cluster.use(RELEASE)
-    _stale_variable_and_v2_key(cluster)
-    assert steps(cluster) == [("upgrade_etcd", *CONTROL_PLANE), ("upgrade",)]
+    _merge_the_new_release(cluster)
+    assert steps(cluster) == [("upgrade",)]
+    for noise in ("OVERWRITTEN", "Not reviewed", "SUSE", "dnf", '"[]"'):
+        assert noise not in cluster.outputs[-1]
     with outages(cluster, FIRST, api(ADDRESSES[:3])) as away:
         apply_until(cluster, rf'Drain node", .*"host": "{SECOND}"')
         assert cordoned(cluster) == f"node/{SECOND}"
@@ -66,25 +68,26 @@ def upgrade(cluster):
     assert all(each.exists() for each in snapshots)
 
 
-def _stale_variable_and_v2_key(cluster):
-    login = "--cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY"
-    put = f"curl --fail {login} -X PUT -d value=x $ETCDCTL_ENDPOINTS/v2/keys/coreos.com/network"
-    cluster.said(FIRST, f"sudo sh -c '. /etc/etcd.env; {put}'")
-    variable, key = map(str, refusals(cluster, "-e", "ingress_nginx_enabled=true"))
-    assert "ingress_nginx_enabled" in variable
-    assert "coreos.com" in key
-    (fix,) = (each.line for each in printed(cluster.outputs[-1]) if each.where == FIRST)
-    cluster.said(FIRST, f"sudo sh -c {shlex.quote(fix)}")
+def _merge_the_new_release(cluster):
+    """Change one line of kubespray.cfg, as a pull request does. plan refuses until the release is installed."""
+    well(cluster.run("ansible-playbook", "k8n.cluster.controller", "-e", "k8n_dir=."))
+    assert steps(cluster) == []
+    assert DEFAULT in well(cluster.run("ansible-playbook", "k8n.cluster.upgrade_path"))
+    pin = cluster.directory / "kubespray.cfg"
+    pin.write_text(re.sub(r"(?m)^release = .*", f"release = {DEFAULT}", pin.read_text()))
+    refused = cluster.run(*PLAN)
+    assert refused.code == 2
+    (install,) = (each.line for each in printed(refused.output) if each.purpose == "To install it")
+    well(cluster.paste(install))
+    assert "ansible_core = 2.19." in pin.read_text()
+    cluster.update()
 
 
 def _no_way_back(cluster):
-    """A rollback to the previous release is refused, because etcd 3.5 cannot use the data of 3.6."""
+    """The previous release is refused once a control plane host runs the new Kubernetes."""
     cluster.use(OLD)
-    assert cluster.place.versions()["etcd"] in str(refusals(cluster))
+    assert cluster.place.kubernetes in str(refusals(cluster))
     deployed = cluster.run(*DEPLOY)
     assert (deployed.code, deployed.kubespray_began()) == (2, False)
     assert "upgrade_unfinished" in _invariants.verify(cluster, "-e", "k8n_verify_workload=false")[1]
-    assert f"kubespray_version={RELEASE}" in well(
-        cluster.run("ansible-playbook", "k8n.cluster.upgrade_path")
-    )
-    cluster.use(RELEASE)
+    cluster.use(DEFAULT)
