@@ -54,8 +54,8 @@
         _k8n_unmeasured: __k8n_plan
         _k8n_started: ""
 
-# Sets the value for ignore_assert_errors on every inventory host, because Kubespray's first play reads that variable on
-# all of them. Skipped in a run on one batch of hosts.
+# Sets the value for ignore_assert_errors and the workarounds on every inventory host, because Kubespray's first play
+# runs on all of them. Skipped in a run on one batch of hosts.
 - name: Kubespray's own checks stay on, unless every failing one is waived
   hosts: >-
     {{ 'all:!all' if k8n_batch | default(false) | bool
@@ -65,15 +65,27 @@
   become: false
   strategy: linear
   tags: [always]
+  vars:
+    # Read the results only from a cluster host, where the previous play registered them. On any other host, a variable
+    # of that name could be a fact that the host forged.
+    _k8n_decided: >-
+      {{ ansible_play_hosts
+         | intersect(query('ansible.builtin.inventory_hostnames',
+                           'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'))
+         | map('extract', hostvars) | selectattr('__k8n_decision', 'defined')
+         | map(attribute='inventory_hostname') | first }}
   tasks:
     - name: Decide ignore_assert_errors
       ansible.builtin.set_fact:
-        # Read __k8n_decision only from a cluster host, where the previous play registered it. On any other host, a
-        # variable of that name could be a fact that the host forged.
-        __k8n_ignore_assert_errors: >-
-          {{ (ansible_play_hosts
-              | intersect(query('ansible.builtin.inventory_hostnames',
-                                'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'))
-              | map('extract', hostvars) | selectattr('__k8n_decision', 'defined')
-              | first).__k8n_decision.ignore_assert_errors }}
+        __k8n_ignore_assert_errors: "{{ hostvars[_k8n_decided].__k8n_decision.ignore_assert_errors }}"
+        __k8n_skip: "{{ hostvars[_k8n_decided].__k8n_audit.faults.skip }}"
+      run_once: true
+
+    # These variables last for this run only: they are neither cached nor recorded as settings.
+    - name: Set the variables that avoid known faults of Kubespray
+      ansible.builtin.set_fact:
+        "{{ item.name }}": "{{ item.value }}"
+      loop: "{{ hostvars[_k8n_decided].__k8n_audit.faults.variables }}"
+      delegate_to: "{{ item.host }}"
+      delegate_facts: true
       run_once: true

@@ -2,6 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs any Kubespray playbook (k8n_playbook), after auditing Kubespray's own checks and applying the user's waivers.
+# No play before Kubespray ignores an unreachable host: if that host came back, Kubespray would change it unguarded.
 - name: Evaluate Kubespray's own checks
   ansible.builtin.import_playbook: k8n.cluster.audit
   vars:
@@ -16,7 +17,6 @@
   become: true
   # Continue if a host cannot be inspected: the identity_guard task below decides whether that must stop the run.
   ignore_errors: true
-  ignore_unreachable: true
   strategy: linear
   tags: [always]
   vars:
@@ -46,6 +46,7 @@
       delegate_to: "{{ item }}"
       delegate_facts: true
       run_once: true
+      ignore_unreachable: true
       register: __k8n_outside
 
     - name: Refuse to replace the keys or etcd
@@ -63,10 +64,8 @@
        and lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: true
-  # Ignore a host that cannot be read, because Kubespray reports it when it runs. change_guard then compares with the
-  # settings recorded in .k8n/settings.json instead.
+  # If the settings cannot be read, change_guard compares with those recorded in .k8n/settings.json instead.
   ignore_errors: true
-  ignore_unreachable: true
   strategy: linear
   tags: [always]
   tasks:
@@ -84,6 +83,9 @@
       run_once: true
       ignore_errors: false
       any_errors_fatal: true
+
+- name: Check that all hosts were inspected
+  ansible.builtin.import_playbook: parts/all_hosts.yml
 
 # Uses the same host and tags as the Kubespray task that deletes cert-manager's namespace, so that with any --limit or
 # --tags this guard runs whenever that task does.
@@ -111,8 +113,6 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
-  # Ignore an unreachable host here, because Kubespray reports it when it runs.
-  ignore_unreachable: true
   strategy: linear
   tags: [container-engine, validate-container-engine]
   tasks:
@@ -128,7 +128,7 @@
 
     - name: Test the drain that precedes the uninstallation
       ansible.builtin.include_tasks: tasks/try_drain.yml
-      when: __k8n_runtime.drains | default(false) and groups.kube_control_plane | default([]) | length > 0
+      when: __k8n_runtime.drains | default(false) is truthy and groups.kube_control_plane | default([]) | length > 0
 
 # If kubelet.env exists, Kubespray assumes that the kubelet is installed, and restarts it when resolv.conf changes. The
 # systemd unit is written later, so after a run that was interrupted between the two, that restart would fail.
@@ -139,9 +139,8 @@
        and lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: true
-  # Ignore an unreachable host here, because Kubespray reports it when it runs.
+  # A blank host may lack Python until Kubespray installs it.
   ignore_errors: true
-  ignore_unreachable: true
   strategy: linear
   tags: [always]
   tasks:
@@ -160,9 +159,6 @@
        and lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
   gather_facts: false
   become: true
-  # Ignore an unreachable host here, because Kubespray reports it when it runs.
-  ignore_errors: true
-  ignore_unreachable: true
   strategy: linear
   tags: [always]
   vars:
@@ -187,7 +183,6 @@
             {{ '' if etcd_deployment_type | default('host') == 'kubeadm' else '--skip-phases=remove-etcd-member ' -}}
             --cert-dir {{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') | quote }}
       when: __k8n_kubeadm.initialized | default(none) is false
-      ignore_errors: false
       any_errors_fatal: true
 
     - name: Skip the wait for Ready nodes if the network plugin is missing
@@ -255,6 +250,30 @@
       run_once: true
       no_log: true
 
+# Works around discovery_file_not_read in plugin_utils/_kubespray/faults.yml.
+- name: Provide the discovery file of new control plane hosts
+  hosts: >-
+    {{ 'kube_control_plane'
+       if k8n_playbook | default('cluster') in ['cluster', 'upgrade_cluster', 'recover_control_plane']
+       else 'all:!all' }}
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tags: [control-plane]
+  vars:
+    # Empty defaults. Earlier plays register their results under these names.
+    __k8n_audit: {faults: {ids: []}}
+    __k8n_installed: {}
+  tasks:
+    - name: Copy it from the cluster
+      ansible.builtin.include_tasks: tasks/discovery_file.yml
+      when:
+        - "'discovery_file_not_read' in __k8n_audit.faults.ids"
+        - inventory_hostname != ansible_play_hosts[0]
+        - hostvars[ansible_play_hosts[0]].__k8n_installed.kubeadm_ran | default(false) is truthy
+        - __k8n_installed.kubeadm_ran | default(false) is falsy
+
 # Kubespray signs etcd certificates on the first etcd host, using a script and an OpenSSL configuration that it writes
 # only if that host is part of the run. A host that was restored, or has only recently become the first, may lack them.
 - name: Provide the files that sign etcd certificates
@@ -266,7 +285,6 @@
   become: true
   # Ignore failures: if Kubespray needs one of these files and it is missing, Kubespray reports that.
   ignore_errors: true
-  ignore_unreachable: true
   strategy: linear
   tags: [etcd, etcd-secrets]
   vars:
@@ -317,7 +335,6 @@
   become: true
   # If a host cannot be checked, Kubespray downloads as usual.
   ignore_errors: true
-  ignore_unreachable: true
   strategy: linear
   tags: [download]
   vars:
@@ -354,7 +371,6 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
-  ignore_unreachable: true
   strategy: linear
   tags: [argument-guard, control-plane, kubelet, node]
   tasks:
@@ -406,6 +422,9 @@
         post_upgrade_hooks: "{{ (post_upgrade_hooks | default([]) + [__k8n_roll.hook]) | unique }}"
         __k8n_upgraded: false
 
+- name: Check that all hosts have passed the guards
+  ansible.builtin.import_playbook: parts/all_hosts.yml
+
 # The playbook name is resolved at parse time. If Kubespray is missing or unusable, the lookup returns check_kubespray
 # as a placeholder, and an earlier play stops the run with the real error. If --tags or --limit may be meant for the
 # user's other plays, kubespray_if_selected.yml decides at run time.
@@ -414,9 +433,17 @@
     {{ 'parts/kubespray_if_selected.yml' if not lookup('k8n.cluster.__internal.selected', import_tags=false)
        else 'parts/kubespray_reset.yml' if k8n_playbook | default('cluster') in ['remove_node', 'reset']
        else lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster')) }}
+  when: __k8n_skip | length == 0 or not lookup('k8n.cluster.__internal.skipped', __k8n_skip)
   vars:
     ignore_assert_errors: "{{ __k8n_ignore_assert_errors }}"
     __k8n_ignore_assert_errors: false
+    __k8n_skip: {}
+    # From v2.32 on, Kubespray would otherwise continue without a host that fails in its first play.
+    kubespray_any_errors_fatal: true
+
+# Some plays of Kubespray continue without a host in any case. No later play may record that host as deployed.
+- name: Check that Kubespray has run on all hosts
+  ansible.builtin.import_playbook: parts/all_hosts.yml
 
 - name: Enable the downloads again for later plays
   hosts: >-
@@ -433,7 +460,7 @@
       ansible.builtin.set_fact:
         skip_downloads: false
         __k8n_downloads_skipped: false
-      when: __k8n_downloads_skipped
+      when: __k8n_downloads_skipped | bool
       run_once: true
 
 - name: Remove the cluster's DNS address from the hosts that were reset

@@ -51,7 +51,10 @@
     # Skip Kubespray's network_plugin/cni role. The reset of Flannel and kube-router runs it, and it would reinstall the
     # CNI plugins from a download that may be gone after a reboot.
     - ansible_role_name | default('') is not search('network_plugin/cni$')
+    - __k8n_skip | length == 0 or not lookup('k8n.cluster.__internal.skipped', __k8n_skip)
   vars:
+    __k8n_skip: {}
+    kubespray_any_errors_fatal: true
     __k8n_reset: {}
     ignore_assert_errors: "{{ __k8n_ignore_assert_errors }}"
     __k8n_ignore_assert_errors: false

@@ -94,12 +94,14 @@ def test_playbooks_that_change_the_cluster_require_the_lock_and_release_it(name:
 
 
 def test_kubespray_playbook_runs_the_audit_first_and_takes_ignore_assert_errors_from_it() -> None:
-    first, *_between, last, _reset, _dns = imports("kubespray")
+    first, *_between, last, _hosts, _reset, _dns = imports("kubespray")
     assert first == "k8n.cluster.audit"
     assert "lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster'))" in last
-    assert entries("kubespray")[-3]["vars"] == {
+    assert entries("kubespray")[-4]["vars"] == {
         "ignore_assert_errors": "{{ __k8n_ignore_assert_errors }}",
         "__k8n_ignore_assert_errors": False,
+        "__k8n_skip": {},
+        "kubespray_any_errors_fatal": True,
     }
     assert imports("audit")[0] == "k8n.cluster.check_kubespray"
 
@@ -343,7 +345,8 @@ def test_reset_does_nothing_until_confirmed_with_the_cluster_name() -> None:
     assert ask["tasks"][-1]["any_errors_fatal"] is True
     assert snapshot["when"] == confirmed.replace("confirmed", "snapshot")
     assert audit["vars"] == {"_k8n_audited": "reset"}
-    assert reset["when"] == [confirmed, entries("parts/kubespray_reset")[0]["when"]]
+    skips = (entries("parts/kubespray_reset")[0]["when"], entries("kubespray")[-4]["when"])
+    assert reset["when"] == [confirmed, *skips]
     assert dns["tasks"][0]["when"] == confirmed
     assert reset["vars"]["reset_confirmation"] is True
     # The state file is deleted only if all hosts were reached. Otherwise it is kept, because it still describes the

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from dataclasses import asdict
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleError
@@ -14,13 +15,16 @@ from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import report
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, faults
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions.evaluate import (
     Evaluator,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions.flow import Reader
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation.release import (
     OWN_COLLECTION,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
+    KubesprayVariables,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
     cleaned_facts,
@@ -44,7 +48,9 @@ class ActionModule(ControllerAction):
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         before = task_vars.get(arguments["before"])
         if isinstance(before, dict) and "gates" in before and before.get("requests") == {}:
-            return {key: before[key] for key in ("kubespray_version", "gates", "requests")}
+            return {
+                key: before[key] for key in ("kubespray_version", "gates", "requests", "faults")
+            }
         variables = self._task.get_variable_manager()
         # Enable the caches of the speed-up callbacks, because every host renders the same few hundred templates.
         if _is_on("compiled_templates"):
@@ -64,16 +70,25 @@ class ActionModule(ControllerAction):
             # import_playbook before it loads inventory variables.
             extra_vars = load_extra_vars(self._loader)
             playbook = arguments["playbook"] or str(extra_vars.get("k8n_playbook") or "cluster")
-            flow = reader.read(root, playbook, self._task.get_play().vars)
-            findings = Evaluator(reader, _results(arguments["measured"]), kubespray.version).run(
-                flow
-            )
+            play_vars = self._task.get_play().vars
+            flow = reader.read(root, playbook, play_vars)
+            if isinstance(before, dict) and "faults" in before:
+                met = faults.Met(**before["faults"])
+            else:
+                settings = KubesprayVariables(root, variables, self._loader, play_vars)
+                met = faults.met(root, [playbook], task_vars["groups"], settings.of_host)
+            # Evaluate the checks with the workarounds that the real run gets.
+            for each in met.variables:
+                variables.set_nonpersistent_facts(each["host"], {each["name"]: each["value"]})
+            measured = _results(arguments["measured"])
+            findings = Evaluator(reader, measured, kubespray.version, met.skip).run(flow)
         except (collection.KubesprayError, AnsibleError) as exc:
             raise RefusedError("", str(exc)) from exc
         return {
             "kubespray_version": kubespray.version,
             "gates": report.gates(flow, findings),
             "requests": findings.requests,
+            "faults": asdict(met),
         }
 
 

@@ -10,6 +10,7 @@ The decision depends on which of Kubespray's assertions fail, and on which failu
 from __future__ import annotations
 
 import os
+import textwrap
 from typing import Any, ClassVar
 
 from ansible.utils.vars import load_extra_vars
@@ -68,6 +69,8 @@ class ActionModule(ControllerAction):
         )
         mistakes += wrong
         waivers += by_inventory + by_levels
+        faults = audit.get("faults", {})
+        mistakes += (f"{fault} {way}" for fault, way in faults.get("refusals", {}).items())
         told = _told(arguments["told"])
         decision = decide.decide(audit["gates"], waivers, told)
         if SWITCH in extra_vars:
@@ -87,6 +90,10 @@ class ActionModule(ControllerAction):
         )
         if not is_routine:
             say("\n" + shown + "\n")
+        # An operation runs Kubespray many times. Of those runs, only deploy, which has run preflight, shows the notices.
+        is_repeated = STEP in os.environ and told is None
+        for notice in () if is_repeated else faults.get("notices", ()):
+            say(textwrap.fill(f"NOTE: {notice}", columns(), break_on_hyphens=False) + "\n")
         found = {
             "ignore_assert_errors": decision.ignore_assert_errors,
             "accepted": [

@@ -66,6 +66,11 @@ kubespray_version:
   type: str
   returned: success
   sample: 2.31.0
+faults:
+  description: The known faults of the installed Kubespray that the playbook meets, with their workarounds, refusals and
+    notices.
+  type: dict
+  returned: success
 gates:
   description: All checks of the installed Kubespray, sorted by file and line.
   type: list

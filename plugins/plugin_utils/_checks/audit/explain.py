@@ -220,3 +220,12 @@ def words(gate_id: str) -> Explanation:
         "Kubespray stops unless the condition above is true.",
         "Change the variables above or the host configuration so that the condition is true.",
     )
+
+
+def unevaluable(error: str) -> Explanation:
+    """Return the explanation and fix for an assertion whose expression raises `error`."""
+    return Explanation(
+        f"Ansible cannot evaluate the condition: {error.rstrip('.')}.",
+        "Check the types of the variables above. If they are right, this is a fault of the installed Kubespray: use "
+        "another release.",
+    )

@@ -16,7 +16,7 @@ from ..._kubespray.assertions.catalog import Gate
 from ..._kubespray.assertions.steps import Flow
 from ..._kubespray.assertions.verdict import FAILS, NOT_RUN, PASSES, UNKNOWN, Findings, Verdict
 from ..assertions import asserted
-from .explain import words
+from .explain import unevaluable, words
 
 
 def gates(flow: Flow, findings: Findings) -> list[dict[str, Any]]:
@@ -39,6 +39,9 @@ def _gate(gate: Gate, flow: Flow, findings: Findings) -> dict[str, Any]:
         for place, pattern in flow.unresolved:
             if fnmatch(gate.place.file, pattern):
                 unknown[f"the tasks that {place} includes cannot be determined before the run"] = []
+    # An error in the expression says nothing about the values, so the explanation of a false result does not apply.
+    if error := next((verdict.error for verdict in failures if verdict.error), ""):
+        meaning, fix = unevaluable(error)
     states = [verdict.state for verdict in verdicts.values()]
     if failures:
         state = FAILS

@@ -21,7 +21,7 @@ from typing import Any
 from ansible.playbook.task import Task
 from ansible.template import Templar
 
-from ..._ansible.templates import ERRORS
+from ..._ansible.templates import ERRORS, trusted
 from ..collection import SWITCH
 from . import facts, names, undefined
 from .catalog import Catalog
@@ -42,12 +42,15 @@ class Evaluator:
         reader: Reader,
         measured: Mapping[str, Iterable[Mapping[str, Any]]],
         kubespray: str = "",
+        skip: Mapping[str, str] | None = None,
     ) -> None:
         """`measured` maps a host to the output of kubespray_commands: each request with its result.
 
-        `kubespray` is the Kubespray version.
+        `kubespray` is the Kubespray version. `skip` maps the name of a task to the condition under which the run skips
+        it, to avoid a known fault.
         """
         self.kubespray = kubespray
+        self.skip = skip or {}
         self.reader = reader
         self.measured = measured
         self.findings = Findings()
@@ -173,6 +176,10 @@ class Evaluator:
             return False
         if not all(self._guard(part, guard, host) for guard in step.guards):
             return False
+        if task.name in self.skip and self._condition(
+            trusted(self.skip[task.name]), host, variables
+        ):
+            return False
         if short_action(task) == "group_by" and task.loop is not None:
             return True  # _group evaluates the conditions per item
         return all(self._condition(each, host, variables) for each in task.when)
@@ -242,6 +249,7 @@ def _undefined(name: str, step: Step, in_condition: bool) -> Verdict:
         # If the undefined variable is in a `when` condition, ignore_assert_errors may not avoid the error, so a waiver
         # must not cover it.
         broken=in_condition,
+        error=f"'{name}' is undefined",
     )
 
 

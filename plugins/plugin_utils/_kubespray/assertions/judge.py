@@ -119,6 +119,7 @@ class GateOnHost:
             message=message.strip(),
             fix=self._fix(),
             broken=not own,
+            error="" if own else default,
         )
 
     def _fix(self) -> str:

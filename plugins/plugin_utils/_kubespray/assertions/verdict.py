@@ -32,6 +32,8 @@ class Verdict:
     fix: str = ""
     # For FAILS: true if the expression could not be evaluated at all. The user cannot waive such a failure.
     broken: bool = False
+    # For FAILS: Ansible's error, if the expression raised one instead of returning false.
+    error: str = ""
 
 
 @dataclass

@@ -43,7 +43,7 @@ _NOT_OURS = frozenset(
 )  # fmt: skip
 # Variables that affect only the run or the control node, not the cluster. They are often passed with -e.
 _OF_RUNS = re.compile(
-    "any_errors_fatal|artifacts_dir|control_plane_node_become_ready_tries|download_.*|etcd_retries"
+    "(kubespray_)?any_errors_fatal|artifacts_dir|control_plane_node_become_ready_tries|download_.*|etcd_retries"
     "|force_etcd_cert_refresh|ignore_assert_errors|kubeconfig_localhost|kubectl_localhost|retry_stagger|skip_downloads"
     "|unsafe_show_logs|upgrade_cluster_setup"
 )

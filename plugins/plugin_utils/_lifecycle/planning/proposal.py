@@ -21,7 +21,7 @@ from ..._checks.commands import playbook
 from ..._checks.deployed.model import CLUSTER
 from ..._files.state import rollback
 from ..._inventory import deployed, roles
-from ..._kubespray import upgrade_tags
+from ..._kubespray import faults, upgrade_tags
 from .. import guard, health, model
 from ..draining import waves
 from ..effects.model import CHECKPOINT
@@ -79,7 +79,7 @@ def propose_first(view: View) -> Proposal:
     made = model.Plan((Install(tuple(view.hosts), "deploy"),), (), "", view.digest)
     if view.situation.hosts.established and not any(isinstance(each, Install) for each in stored):
         made = made._replace(steps=(), refused=(_UNRECORDED,))
-    return Proposal(made, view, health.HEALTHY, None, (), ())
+    return Proposal(_with_faults(made, view), view, health.HEALTHY, None, (), ())
 
 
 def propose(view: View) -> Proposal:
@@ -94,7 +94,7 @@ def propose(view: View) -> Proposal:
         findings = health.Health([(CLUSTER, problem) for problem in view.situation.problems])
         if view.is_upgrading:
             made = made._replace(steps=tuple(replace(step, verifies=False) for step in made.steps))
-    made, overwritten = _guarded(made, view)
+    made, overwritten = _guarded(_with_faults(made, view), view)
     is_busy = view.release or view.begun or (view.is_applying and made.steps)
     is_wanted = findings.drift or view.missing_objects
     optional = repair.step(view.to_repair) if is_wanted and not is_busy else None
@@ -179,6 +179,26 @@ def _with_settings(made: model.Plan, view: View) -> model.Plan:
     configures = any(step.configures_cluster for step in steps)
     kept = cert_manager.namespace(view, view.control_plane[0]) if configures else ""
     return made._replace(steps=tuple(cert_manager.protected(step, kept) for step in steps))
+
+
+def _with_faults(made: model.Plan, view: View) -> model.Plan:
+    """Refuse the plan if a step would meet a known fault of Kubespray, and add each notice to one step."""
+    if view.root is None:
+        return made
+    playbooks = ["cluster" if isinstance(step, Install) else step.playbook for step in made.steps]
+    met = {
+        name: faults.met(view.root, [name], view.groups, lambda host: view.variables.of_host(host))
+        for name in dict.fromkeys(playbooks)
+    }
+    if refusals := {key: way for each in met.values() for key, way in each.refusals.items()}:
+        return made._replace(steps=(), refused=(*made.refused, *refusals.items()))
+    steps: list[Step] = []
+    for step, name in zip(made.steps, playbooks, strict=True):
+        # A step with tags runs only a part of the playbook, which most faults are not in.
+        notices = () if step.tags else met[name].notices
+        new = [each for each in notices if not any(each in before.effects for before in steps)]
+        steps.append(replace(step, effects=(*step.effects, *new)))
+    return made._replace(steps=tuple(steps))
 
 
 def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:

@@ -104,6 +104,7 @@ def verdict(state: str, **more: Any) -> dict[str, Any]:
         "reason": "",
         "fix": "",
         "broken": False,
+        "error": "",
     }
     return {"state": state, **nothing, **more}
 

@@ -1,0 +1,61 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: skipped
+short_description: Tell whether the current task is skipped to avoid a fault of Kubespray (building block)
+version_added: 0.6.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - Use this lookup in the C(when) of the import that runs Kubespray. Ansible then evaluates it for each task and each
+    loop item.
+options:
+  _terms:
+    description: A dictionary that maps the name of a task to the condition under which it is skipped.
+    type: list
+    elements: dict
+    required: true
+extends_documentation_fragment:
+  - k8n.cluster.building_block
+"""
+
+EXAMPLES = r"""
+- name: Run Kubespray
+  ansible.builtin.import_playbook: kubernetes_sigs.kubespray.cluster
+  when: not lookup('k8n.cluster.__internal.skipped', __k8n_skip)
+"""
+
+RETURN = r"""
+_raw:
+  description: Whether the task is skipped.
+  type: list
+  elements: bool
+"""
+
+from multiprocessing import current_process
+from typing import Any
+
+from ansible.plugins.lookup import LookupBase
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.templates import trusted
+
+
+class LookupModule(LookupBase):
+    """Evaluate the `skip` conditions of plugin_utils/_kubespray/faults.yml."""
+
+    def run(
+        self, terms: list[Any], variables: dict[str, Any] | None = None, **kwargs: Any
+    ) -> list[bool]:
+        # No variable has the task's name. Ansible's worker process has the task; its main process, which evaluates the
+        # conditions of meta tasks, has none.
+        task = getattr(current_process(), "_task", None)
+        condition = terms[0].get(task.name) if task else None
+        if condition is None:
+            return [False]
+        return [
+            self._templar.template(trusted(f"{{{{ 'skip' if ({condition}) else 'run' }}}}"))
+            == "skip"
+        ]
