@@ -29,12 +29,27 @@ try:
 except ImportError:  # ansible-core 2.19 and later, whose cache stores JSON strings
     FactCache = None
 
+_CONVERSIONS = {
+    "ansible.vars.manager:namespace_facts": "facts",
+    "ansible.vars.manager:clean_facts": "facts",
+}
 _HOOKS = {
     "ansible._internal._plugins._cache:PluginInterposer.get": "self key",
     "ansible._internal._plugins._cache:PluginInterposer._decode": "self value",
     "ansible._internal._plugins._cache:PluginInterposer._get_key": "key",
-    "ansible.vars.manager:namespace_facts": "facts",
-    "ansible.vars.manager:clean_facts": "facts",
+    **_CONVERSIONS,
+}
+# What the patch assumes about ansible-core before 2.19.
+_OLD_HOOKS = {
+    "ansible.vars.fact_cache:FactCache.get": "self key default",
+    "ansible.vars.fact_cache:FactCache.__setitem__": "self key value",
+    "ansible.utils.unsafe_proxy:wrap_var": "v",
+    **_CONVERSIONS,
+}
+_OLD_USES = {
+    "ansible.vars.fact_cache:FactCache.__init__": {"_plugin"},
+    "ansible.utils.unsafe_proxy:wrap_var": {"AnsibleUnsafe"},
+    "ansible.vars.manager:VariableManager.get_vars": {"_fact_cache", "wrap_var", "clean_facts"},
 }
 
 
@@ -88,6 +103,8 @@ def enable(variables: manager.VariableManager) -> None:
     if FactCache:
         # Skip the plain dict that Ansible falls back to if it cannot load a cache, and an already patched cache.
         if not isinstance(cache, FactCache) or hasattr(cache, "boxes"):
+            return
+        if not known_hooks.are_known("cleaned_facts", _OLD_HOOKS, _OLD_USES):
             return
         variables._fact_cache = _kept(cache)
     else:

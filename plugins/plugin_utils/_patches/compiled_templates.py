@@ -19,22 +19,37 @@ from ansible.module_utils.compat.version import LooseVersion
 from ansible.release import __version__
 from jinja2 import Environment, nodes
 
-from . import nested_variables, template_engine
+from . import known_hooks, nested_variables, template_engine
 from .compiled_code import keep, kept, key_of
 
 # ansible-core 2.19 introduced a new template engine, which needs different patches.
 HAS_ENGINE = LooseVersion(__version__) >= LooseVersion("2.19")
 
+_COMPILE = "ansible.template:AnsibleEnvironment.compile"
+_HOOKS = {
+    _COMPILE: "self source name filename raw defer_init",
+    "ansible.parsing.yaml.objects:AnsibleUnicode.__init__": "self args kwargs",
+    **nested_variables.HOOKS,
+}
+# compile_once calls Jinja2's own compile(), and so would bypass an override in Ansible.
+_USES = {_COMPILE: {"_parse", "_generate", "_compile"}, **nested_variables.USES}
+
+_enabled = False
+
 
 def enable() -> None:
     """Cache compiled templates, in this process and in those that it forks from now on."""
+    global _enabled
     if HAS_ENGINE:
         template_engine.enable()
+        return
+    if _enabled or not known_hooks.are_known("compiled_templates", _HOOKS, _USES):
         return
     # Imported here, because ansible-core 2.19 and later have neither class.
     from ansible.parsing.yaml.objects import AnsibleUnicode
     from ansible.template import AnsibleEnvironment
 
+    _enabled = True
     # A patch is the only way. Jinja2 caches only templates from a loader, and a collection cannot provide a Jinja2
     # extension, because Ansible creates its first environment before it can find collections.
     AnsibleEnvironment.compile = compile_once

@@ -22,6 +22,24 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
+_VARIABLES = "ansible.template:AnsibleJ2Vars"
+_FIND = "ansible.template:JinjaPluginIntercept.__getitem__"
+_CONDITIONS = "ansible.playbook.conditional:Conditional.evaluate_conditional_with_result"
+# What this patch assumes about Ansible, for known_hooks.are_known(). The caller of enable() checks it.
+HOOKS = {
+    _VARIABLES: "templar globals locals",
+    f"{_VARIABLES}.__getitem__": "self varname",
+    _FIND: "self key",
+    _CONDITIONS: "self templar all_vars",
+    "ansible.playbook.task:Task.post_validate": "self templar",
+}
+USES = {
+    f"{_VARIABLES}.__init__": {"_process_locals", "available_variables"},
+    f"{_VARIABLES}.__getitem__": {"_templar", "template"},
+    _FIND: {"_pluginloader"},
+    "ansible.plugins.loader:Jinja2Loader.get_with_context": {"_cached_non_collection_wrappers"},
+}
+
 # The filters and tests of Kubespray's variables whose result depends on their arguments alone.
 _PURE = frozenset({
     "ansible.utils.ipaddr", "ansible.utils.ipwrap", "bool", "combine", "d", "default", "defined", "dict2items", "first",
@@ -52,16 +70,15 @@ def enable() -> None:
     from ansible.playbook.task import Task
     from ansible.template import AnsibleJ2Vars, JinjaPluginIntercept
 
-    if AnsibleJ2Vars.__getitem__.__module__ != __name__:
-        AnsibleJ2Vars.__getitem__ = _once(AnsibleJ2Vars.__getitem__)
-        JinjaPluginIntercept.__getitem__ = _noted(JinjaPluginIntercept.__getitem__)
-        arguments, conditions = Task.post_validate, Conditional.evaluate_conditional_with_result
-        Task.post_validate = lambda self, templar: _read(
-            templar.available_variables, arguments, self, templar
-        )
-        Conditional.evaluate_conditional_with_result = lambda self, templar, all_vars: _read(
-            all_vars, conditions, self, templar, all_vars
-        )
+    AnsibleJ2Vars.__getitem__ = _once(AnsibleJ2Vars.__getitem__)
+    JinjaPluginIntercept.__getitem__ = _noted(JinjaPluginIntercept.__getitem__)
+    arguments, conditions = Task.post_validate, Conditional.evaluate_conditional_with_result
+    Task.post_validate = lambda self, templar: _read(
+        templar.available_variables, arguments, self, templar
+    )
+    Conditional.evaluate_conditional_with_result = lambda self, templar, all_vars: _read(
+        all_vars, conditions, self, templar, all_vars
+    )
 
 
 def _read(variables: object, evaluate: Callable[..., Any], *given: Any) -> Any:

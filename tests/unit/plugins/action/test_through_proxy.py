@@ -41,7 +41,11 @@ def run(tmp_path: Path, task: dict[str, Any], *arguments: str, **environment: st
         "connection": "local",
         "gather_facts": False,
         "vars": {"ansible_python_interpreter": sys.executable},
-        "tasks": [{**task, "register": "done"}, {"ansible.builtin.debug": {"var": "done.stdout"}}],
+        # Not `var`, for which ansible-core 2.18.20 prints a deprecation warning about its own code.
+        "tasks": [
+            {**task, "register": "done"},
+            {"ansible.builtin.debug": {"msg": "{{ done.stdout }}"}},
+        ],
     }
     (tmp_path / "PLAYBOOK.json").write_text(json.dumps([play]))
     words = ["playbook", "-e", "@proxy.json", "-vvvv", *arguments, "PLAYBOOK.json"]
@@ -58,7 +62,7 @@ def test_proxy_password_is_in_the_environment_but_not_in_command_lines_or_output
     tmp_path: Path,
 ) -> None:
     said = run(tmp_path, {"k8n.cluster.through_proxy": {**COMMAND, "proxy": "{{ proxy }}"}})
-    assert '"done.stdout": "1 absent ' in said
+    assert '"msg": "1 absent ' in said
     assert "s3cr" not in said
     assert "DEPRECATION" not in said
 
@@ -74,7 +78,7 @@ def test_ansibles_environment_keyword_exposes_the_proxy_password_on_a_command_li
         "ansible.builtin.command": COMMAND["args"],
         "environment": {"https_proxy": "{{ proxy }}"},
     }
-    assert '"done.stdout": "1 present ' in run(tmp_path, task)
+    assert '"msg": "1 present ' in run(tmp_path, task)
 
 
 def test_https_proxy_of_the_environment_is_used_if_the_proxy_option_is_empty(
@@ -83,7 +87,7 @@ def test_https_proxy_of_the_environment_is_used_if_the_proxy_option_is_empty(
     said = run(
         tmp_path, {"k8n.cluster.through_proxy": {**COMMAND, "proxy": ""}}, https_proxy="http://p:1"
     )
-    assert '"done.stdout": "0 absent http://p:1"' in said
+    assert '"msg": "0 absent http://p:1"' in said
 
 
 @pytest.mark.parametrize(

@@ -253,7 +253,6 @@ def test_in_memory_fact_cache_is_not_patched(monkeypatch: pytest.MonkeyPatch) ->
     assert (variables._fact_cache, manager.namespace_facts, manager.clean_facts) == (cache, *before)
 
 
-@pytest.mark.skipif(bool(CACHE), reason="the hooks of ansible-core 2.17 and 2.18 are those")
 def test_unsupported_ansible_core_is_left_unpatched_with_a_warning(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

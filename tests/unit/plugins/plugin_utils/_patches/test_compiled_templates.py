@@ -10,6 +10,7 @@ import copy
 import itertools
 import operator
 import os
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -22,6 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
     compiled_code,
     compiled_templates,
 )
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from jinja2 import DictLoader, Environment, TemplateSyntaxError, nodes
 from jinja2.nativetypes import NativeEnvironment
 
@@ -253,9 +255,9 @@ needs_old_templar = pytest.mark.skipif(
 
 @pytest.fixture(params=[False, True], ids=["without", "with"])
 def enabled(request: pytest.FixtureRequest, kept: Path, monkeypatch: pytest.MonkeyPatch) -> bool:
-    monkeypatch.setattr(template.AnsibleEnvironment, "compile", Environment.compile)
-    if request.param:
-        compiled_templates.enable()
+    compiled_templates.enable()
+    if not request.param:
+        monkeypatch.setattr(template.AnsibleEnvironment, "compile", Environment.compile)
     return bool(request.param)
 
 
@@ -341,3 +343,39 @@ def test_no_compiled_templates_are_preloaded_if_the_cache_directory_is_missing(
     monkeypatch.setattr(C, "DEFAULT_LOCAL_TMP", str(kept / "gone"))
     compiled_code.take_in()
     assert compiled_code._codes == {}
+
+
+ENABLE = """
+from ansible import template
+from ansible.playbook.task import Task
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import compiled_templates
+
+def state():
+    return template.AnsibleEnvironment.compile, template.AnsibleJ2Vars.__getitem__, Task.post_validate
+
+{change}
+before = state()
+compiled_templates.enable()
+print("patched:", sum(old is not new for old, new in zip(before, state())))
+"""
+
+
+@needs_old_templar
+@pytest.mark.parametrize(
+    "change",
+    [
+        "",
+        "Task.post_validate = lambda self, templar, more: None",
+        "template.AnsibleJ2Vars.__getitem__ = lambda self, varname: None",
+        "template.AnsibleEnvironment.compile = lambda self, source, name, filename, raw, defer_init: None",
+        "del template.JinjaPluginIntercept",
+    ],
+)
+def test_changed_ansible_core_is_left_unpatched_with_a_warning(change: str, tmp_path: Path) -> None:
+    """Run in a new process, because the patches cannot be undone."""
+    command = [sys.executable, "-c", ENABLE.format(change=change)]
+    said = isolated_ansible.run(tmp_path, command, PYTHONPATH=os.pathsep.join(sys.path)).stdout
+    assert f"patched: {0 if change else 3}" in said
+    assert ("k8n.cluster.compiled_templates does not support" in " ".join(said.split())) is bool(
+        change
+    )

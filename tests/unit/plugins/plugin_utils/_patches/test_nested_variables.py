@@ -16,10 +16,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.playbook.task import Task
 from ansible.utils import unsafe_proxy
 from ansible.vars import hostvars
-from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
-    compiled_templates,
-    nested_variables,
-)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import compiled_templates
 
 pytestmark = pytest.mark.skipif(
     compiled_templates.HAS_ENGINE, reason="this ansible-core evaluates only what a template uses"
@@ -28,7 +25,7 @@ TWICE = ["{{ inner }}", "{{ inner }}"]
 
 
 def templar(**variables: Any) -> Any:
-    nested_variables.enable()
+    compiled_templates.enable()
     return template.Templar(DataLoader(), variables)
 
 
@@ -84,7 +81,7 @@ def test_variable_is_evaluated_once_per_top_level_template(monkeypatch: pytest.M
         "{{ lookup('next') }}",
         "{{ name | next }}",
         "{{ 'constant' | next }}",
-        "{{ name is next }}",
+        "{{ 1 if name is next else 0 }}",
         "{{ [name] | map('next') | first }}",
         "{{ [name] | select('next') | length }}",
     ],
@@ -95,7 +92,8 @@ def test_expression_with_an_unknown_lookup_filter_or_test_is_evaluated_on_every_
     its = templar(outer=TWICE, inner="{{ below }}", below=text, name="a")
     numbers = itertools.count()
     its.environment.globals["lookup"] = lambda _given: next(numbers)
-    its.environment.filters["next"] = its.environment.tests["next"] = lambda _given: next(numbers)
+    its.environment.filters["next"] = lambda _given: next(numbers)
+    its.environment.tests["next"] = lambda _given: next(numbers) > 0
     assert its.template("{{ outer }}") == ["0", "1"]
 
 
