@@ -25,8 +25,8 @@ _SAVED = "objects.json"
 # A new object of any other kind may hold data, and is kept.
 _DELETABLE = (
     "APIService", "ClusterRole", "ClusterRoleBinding", "ConfigMap", "DaemonSet", "Deployment", "Endpoints",
-    "MutatingWebhookConfiguration", "NetworkPolicy", "PodDisruptionBudget", "ReplicaSet", "Role", "RoleBinding",
-    "Service", "ServiceAccount", "ValidatingWebhookConfiguration",
+    "EndpointSlice", "MutatingWebhookConfiguration", "NetworkPolicy", "PodDisruptionBudget", "ReplicaSet", "Role",
+    "RoleBinding", "Service", "ServiceAccount", "ValidatingWebhookConfiguration",
 )  # fmt: skip
 # Controllers count revisions in these.
 _COUNTERS = ("deployment.kubernetes.io/revision", "deprecated.daemonset.template.generation")

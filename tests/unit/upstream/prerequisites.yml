@@ -146,6 +146,7 @@ docs/operating_systems/openeuler.md: *experimental
 docs/operating_systems/uoslinux.md: *experimental
 docs/operating_systems/opensuse.md:
   Jinja and netaddr on the control node: [library_missing]
+  containerd on MicroOS: audit
 docs/operating_systems/rhel.md:
   A subscription, or credentials for one: Only Red Hat's servers can confirm it.
   The extra kernel modules on Rocky Linux 10: [kernel_module_missing]

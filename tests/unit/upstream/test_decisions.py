@@ -27,7 +27,7 @@ VARIABLES, REQUIREMENTS = (
     for name in ("variables.yml", "prerequisites.yml")
 )
 PATTERNS = [name for row in VARIABLES for name in row["variables"].split()]
-TAG = f"v{DEFAULT_VERSION.removeprefix('v')}"
+TAG = DEFAULT_VERSION.rpartition("@")[2]
 ASSIGNMENT = re.compile(r"^(?:#+ ?)?([a-z]\w*_\w+|searchdomains):(?: +(.*))?$", re.MULTILINE)
 BY_NAME = re.compile(
     r"(?:addr|address|_ip|cidr|subnet|gateway|host|server|_proxy|name|namespace|domain|zone|interface|iface|sourceif"

@@ -11,6 +11,7 @@
     calico_advertise_service_external_ips calico_advertise_service_loadbalancer_ips calico_ip6_auto_method
     cilium_cert_dir cilium_cgroup_host_root cilium_cluster_name cilium_non_masquerade_cidrs
     cilium_native_routing_cidr_ipv6 kube_ovn_node_switch_cidr_ipv6 kube_router_metrics_path custom_cni_chart_namespace
+    custom_cni_namespace
     registry_namespace argocd_namespace cert_manager_namespace cert_manager_leader_election_namespace metallb_namespace
     snapshot_controller_namespace local_volume_provisioner_namespace local_path_provisioner_namespace
     local_path_provisioner_storage_class local_path_provisioner_claim_root ntp_servers
@@ -22,7 +23,7 @@
   variables: >-
     kube_apiserver_port kube_read_only_port loadbalancer_apiserver_port loadbalancer_apiserver_healthcheck_port
     nodelocaldns_health_port nodelocaldns_second_health_port calico_vxlan_port flannel_vxlan_port
-    cilium_agent_health_port kube_router_metrics_port metallb_port metallb_memberlist_port
+    cilium_agent_health_port kube_router_metrics_port metallb_port metallb_memberlist_port kube_vip_metrics_port
 - checks: [setting_invalid, api_endpoint_misconfigured, api_endpoint_unreachable]
   variables: loadbalancer_apiserver apiserver_loadbalancer_domain_name
 - checks: [setting_invalid, api_endpoint_misconfigured, api_endpoint_unreachable, node_address_conflict]
@@ -82,7 +83,7 @@
 - checks: [download_unreachable]
   variables: custom_cni_chart_repository_url
 - why: Helm resolves it during the run, and is not installed before.
-  variables: custom_cni_chart_repository_name custom_cni_chart_version
+  variables: custom_cni_chart_repository_name custom_cni_chart_repository_username custom_cni_chart_version
 - why: Kubespray derives it or creates what it names, so there is nothing to find beforehand.
   variables: >-
     credentials_dir kube_apiserver_ip kube_cert_group kube_etcd_*_file kubelet_config_dir default_kubelet_config_dir

@@ -51,6 +51,9 @@ _NEEDED = frozenset(
         "vm/panic_on_oom",
     }
 )
+# kube-proxy overwrites this key at each start, with a value that depends on the number of CPUs. Kubespray 2.32 also
+# writes it to the file.
+_OF_KUBE_PROXY = "net/netfilter/nf_conntrack_max"
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
@@ -58,8 +61,8 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     for host in cluster.hosts:
         part = cluster.part(host, "sysctl")
         if part is not None:
-            if part["differ"]:
-                yield host, _differ(part)
+            if differ := [each for each in part["differ"] if each["key"] != _OF_KUBE_PROXY]:
+                yield host, _differ({**part, "differ": differ})
         elif host in cluster.found:
             yield host, Skipped(_ID, "Kubespray's sysctl file does not exist.")
         else:

@@ -40,6 +40,7 @@ _NAMES = {
     "ol": ("OracleLinux",),
     "openEuler": ("openEuler",),
     "opensuse-leap": ("openSUSE Leap",),
+    "opensuse-microos": ("openSUSE MicroOS",),
     "opensuse-tumbleweed": ("openSUSE Tumbleweed",),
     "pop": ("Pop!_OS",),
     "raspbian": ("Debian",),

@@ -128,6 +128,19 @@ def _pool_conflict(v: Variables) -> str:
     return ""
 
 
+def _classes_without_directories(v: Variables) -> str:
+    """Return the local storage classes that lack a required key. Kubespray 2.32 renamed the keys."""
+    name = "local_volume_provisioner_storage_classes"
+    # Earlier releases have no such variable.
+    if not v[f"{name}_default"] or not isinstance(v[name], Mapping):
+        return ""
+    return ", ".join(
+        str(key)
+        for key, entry in v[name].items()
+        if not (isinstance(entry, Mapping) and {"hostDir", "mountDir"} <= entry.keys())
+    )
+
+
 RULES = (
     _needs("kube_oidc_auth", "kube_oidc_url", "warn"),
     _needs("kube_oidc_auth", "kube_oidc_client_id", "warn"),
@@ -263,5 +276,10 @@ RULES = (
         "The MetalLB range <found>, so a Service can take over an address that is in use.",
         "Use only free addresses in metallb_config.address_pools.",
         "warn",
+    ),
+    Rule(
+        lambda v: v.on("local_volume_provisioner_enabled") and _classes_without_directories(v),
+        "These entries of local_volume_provisioner_storage_classes lack hostDir or mountDir: <found>.",
+        "Write the keys of each entry in camel case, such as hostDir instead of host_dir.",
     ),
 )

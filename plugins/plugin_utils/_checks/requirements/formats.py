@@ -166,6 +166,10 @@ FORMATS: tuple[tuple[Condition, dict[Format, str]], ...] = (
     ),
     (_on("kube_vip_enabled"), {_HOST: "kube_vip_address", _NAME: "kube_vip_leasename"}),
     (
+        lambda v: v.on("kube_vip_enabled", "kube_vip_metrics_enabled"),
+        {_PORT: "kube_vip_metrics_port"},
+    ),
+    (
         lambda v: v.on("kube_vip_enabled", "kube_vip_bgp_enabled"),
         {_IP: "kube_vip_bgp_routerid kube_vip_bgp_sourceip kube_vip_bgp_peeraddress"},
     ),
@@ -223,7 +227,10 @@ FORMATS: tuple[tuple[Condition, dict[Format, str]], ...] = (
     ),
     (
         _uses("custom_cni"),
-        {_NAMESPACE: "custom_cni_chart_namespace", _NAME: "custom_cni_chart_release_name"},
+        {
+            _NAMESPACE: "custom_cni_chart_namespace custom_cni_namespace",
+            _NAME: "custom_cni_chart_release_name",
+        },
     ),
     (
         lambda v: (

@@ -84,8 +84,14 @@ def _allocates_node_cidrs(v: Variables) -> bool:
 
     Kube-OVN counts as false because Kubespray then gives kubeadm no pod subnet.
     """
+    switch = "kube_controller_manager_allocate_node_cidrs"
+    # The releases that have this switch, from 2.32 on, also leave the allocation to Cilium's own pool.
+    by_cilium = (
+        v.text("kube_network_plugin") == "cilium" and v.text("cilium_ipam_mode") == "cluster-pool"
+    )
     return not (
         v.uses("kube-ovn")
+        or (v[switch] is not None and (by_cilium or not v.on(switch)))
         or (v.uses("calico") and not v.on("calico_ipam_host_local"))
         or v.text("kube_kubeadm_controller_extra_args.allocate-node-cidrs") == "false"
     )

@@ -121,6 +121,9 @@ def _control_plane(values: Values) -> Iterator[dict[str, Any]]:
     )
     for name in ("kube-controller-manager", "kube-scheduler"):
         yield _port(UPSTREAM[name], CONTROL_PLANE, None, f"{name} health check", name)
+    if values.flag("kube_vip_enabled") and values.flag("kube_vip_metrics_enabled"):
+        metrics = values.number("kube_vip_metrics_port")
+        yield _port(metrics, CONTROL_PLANE, None, "kube-vip metrics", "kube-vip")
 
 
 def _local_proxy(root: Path, values: Values) -> Iterator[dict[str, Any]]:

@@ -121,6 +121,13 @@ def test_each_expired_certificate_gets_a_fix_for_its_type_and_all_but_kubelet_cr
     assert problem["severity"] == ("warn" if path.endswith("kubelet.crt") else "block")
 
 
+def test_conntrack_limit_that_kube_proxy_overwrites_is_not_reported(cluster):
+    cluster.found["n1"]["sysctl"]["differ"] = [
+        {"key": "net/netfilter/nf_conntrack_max", "written": "1048576", "running": "131072"}
+    ]
+    assert list(sysctl.judge(cluster)) == []
+
+
 def test_sysctl_that_is_configured_but_not_loaded_is_reported(cluster):
     cluster.found["n1"]["sysctl"]["differ"] = [
         {"key": "net/ipv4/ip_forward", "written": "1", "running": "0"},

@@ -84,6 +84,7 @@ FAULTS = {
     ("setting_invalid", "block"): [
         "bin_dir: bin",
         "kube_apiserver_port: 70000",
+        f"{VIP}, kube_vip_metrics_enabled: true, kube_vip_metrics_port: 70000",
         "dns_domain: My_Cluster",
         "loadbalancer_apiserver: {address: '192.0.2.9:6443'}",
         "loadbalancer_apiserver: {address: 192.0.2.300}",
@@ -170,6 +171,8 @@ FAULTS = {
         "kube_network_plugin: macvlan, enable_nodelocaldns: false",
     ],
     ("component_misconfigured", "block"): [
+        "local_volume_provisioner_enabled: true, local_volume_provisioner_storage_classes: {a: {host_dir: /a}}, "
+        "local_volume_provisioner_storage_classes_default: [{key: a}]",
         "kube_webhook_token_auth: true",
         "kube_api_anonymous_auth: false",
         "kube_api_anonymous_auth: 'false'",
@@ -206,6 +209,10 @@ VALID = [
     "supplementary_addresses_in_ssl_keys: 192.0.2.1",
     f"{LOCAL}, {CILIUM}, loadbalancer_apiserver_port: 8443, kube_apiserver_global_endpoint: 'https://192.0.2.2:6443'",
     f"kube_network_plugin: kube-ovn, {IPV6}, kube_network_node_prefix_ipv6: 120",
+    f"{CILIUM}, {IPV6}, kube_network_node_prefix_ipv6: 120, cilium_ipam_mode: cluster-pool, "
+    "kube_controller_manager_allocate_node_cidrs: true",
+    f"{FLANNEL}, {IPV6}, kube_network_node_prefix_ipv6: 120, kube_controller_manager_allocate_node_cidrs: false",
+    "local_volume_provisioner_enabled: true, local_volume_provisioner_storage_classes: {a: {host_dir: /a}}",
     f"{CILIUM}, {IPV6}, kube_network_node_prefix_ipv6: 120, "
     "kube_kubeadm_controller_extra_args: {allocate-node-cidrs: 'false'}",
     "kube_oidc_auth: true, kube_oidc_url: unused, kube_oidc_client_id: k8s, "
@@ -373,6 +380,20 @@ def test_rules_evaluate_what_the_installed_kubespray_renders(tmp_path, text, exp
     judged = evaluate.judge(host_values(ROOT, yaml.safe_load(f"{{{text}}}")), root=tmp_path)
     assert [each for each in judged.unknown if each.id.startswith(("network", "component"))] == []
     assert [expected in each["message"] for each in judged.problems] == ([True] if expected else [])
+
+
+@needs_kubespray
+@pytest.mark.parametrize(
+    ("entry", "count"),
+    [({"host_dir": "/a", "mount_dir": "/a"}, 1), ({"hostDir": "/a", "mountDir": "/a"}, 0)],
+)
+def test_local_storage_class_needs_the_keys_of_the_installed_kubespray(judge, entry, count):
+    given = {
+        "local_volume_provisioner_enabled": True,
+        "local_volume_provisioner_storage_classes": {"fast": entry},
+    }
+    messages = [each["message"] for each in judge(host_values(ROOT, given)).problems]
+    assert sum("lack hostDir or mountDir: fast" in each for each in messages) == count
 
 
 def test_tunnel_mode_disabled_passes_if_the_template_renders_native_routing(tmp_path):
