@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Each target does its own setup. Those that depend on `setup` need root on Debian 12 or 13.
-.PHONY: help tools check lint types unit format docs setup demo demo-down test test-all e2e e2e-all e2e-one e2e-default e2e-stacked e2e-online vm bench
+.PHONY: help tools check lint types unit format docs setup demo demo-down test test-all lock e2e e2e-all e2e-one e2e-default e2e-stacked e2e-online vm bench
 
 TOOLS := .cache/tools
 # Python imports the checkout as ansible_collections.k8n.cluster through this link.
@@ -51,12 +51,19 @@ demo-down: setup ## remove the demo's hosts and files
 test: setup ## the CI suite: lint, types, unit, sanity, Molecule and integration tests, and the demo
 	@.venv/bin/nox
 
-test-all: setup ## before a release: test, then the slow tests, fuzzing, mutants, and every ansible-core and Kubespray
-	@K8N_ALL_WAYS=1 .venv/bin/nox
-	@.venv/bin/nox -s molecule -- firewall alternative
-	@.venv/bin/nox -s integration -- -m slow
-	@.venv/bin/nox -s 'fuzz(minute)' mutants e2e-one integration-core controller execution-environment
-	@.venv/bin/nox -k '(units or sanity or gates) and not (newest or source)'
+test-all: NEWEST := K8N_LOCKS=.cache/newest
+test-all: setup ## before a release: test, then the slow tests, fuzzing, mutants, and every ansible-core and Kubespray, with the newest packages
+	@$(NEWEST) $(MAKE) --no-print-directory lock
+	@$(NEWEST) tests/setup.sh
+	@$(NEWEST) K8N_ALL_WAYS=1 .venv/bin/nox
+	@$(NEWEST) .venv/bin/nox -s molecule -- firewall alternative
+	@$(NEWEST) .venv/bin/nox -s integration -- -m slow
+	@$(NEWEST) .venv/bin/nox -s 'fuzz(minute)' mutants e2e-one integration-core controller execution-environment
+	@$(NEWEST) .venv/bin/nox -k '(units or sanity or gates) and not (newest or source or engine)'
+
+lock: ## update the locked versions of the Python packages that the tests install
+	@python3 -m venv .cache/uv && .cache/uv/bin/pip install -q --upgrade uv
+	@.cache/uv/bin/python tests/lock.py --upgrade
 
 e2e: setup ## air-gapped deployments, interrupted runs and fault injection
 	@.venv/bin/nox -s e2e -- -m first_day

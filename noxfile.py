@@ -10,6 +10,8 @@ import os
 import runpy
 import shutil
 import sys
+from collections.abc import Callable, Sequence
+from functools import wraps
 from pathlib import Path
 
 import antsibull_nox
@@ -23,11 +25,13 @@ from _environment import (
     ROOT,
     ansible_environment,
     installed_kubespray,
+    kubespray_releases,
     this_collection_alone,
-    wanted_core,
 )
 
 REQUIREMENTS = Path("tests") / "requirements"
+# The constraints files that tests/lock.py writes.
+LOCKS = ROOT / os.environ.get("K8N_LOCKS", REQUIREMENTS / "locks")
 # The tested Python versions of the control node. CORES maps each ansible-core to those that it supports.
 PYTHONS = range(11, 14)
 CORES = {
@@ -37,7 +41,11 @@ CORES = {
     )["CORE_PYTHONS"].items()
 }
 HOST_PYTHONS = ["3.8", "3.9", "3.10"]
-KUBESPRAYS = ["v2.29.0", "v2.30.0", "v2.31.0", "master"]
+# Maps each directory in ~/.ansible/kubespray to its kubespray_version, which is a tag, a branch or NAME@COMMIT.
+KUBESPRAYS = {
+    version.partition("@")[0]: version
+    for version in (*kubespray_releases().SUPPORTED.values(), "master")
+}
 
 
 def pyenv() -> Path:
@@ -62,7 +70,9 @@ nox.options.error_on_missing_interpreters = False
 nox.options.reuse_venv = "yes"
 _not_run.print_at_exit()
 
-WANTED_CORE = wanted_core()
+WANTED_CORE = kubespray_releases().DEFAULT_CORE
+# The last ansible-core with the old template engine, which has its own patches.
+OLD_CORE = "2.18"
 NEWEST_CORE = list(CORES)[-1]
 THIS_PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
 WITHOUT_HOSTS = [
@@ -73,6 +83,7 @@ WITHOUT_HOSTS = [
     f"units(python='{THIS_PYTHON}', core='{WANTED_CORE}')",
     # The README's `pip install ansible-core` installs the newest release.
     "units-newest",
+    "units-old-engine",
     # The oldest Python of the hosts. The sessions above cover newer ones, and `make test-all` those in between.
     f"units-host-{HOST_PYTHONS[0]}",
     "ansible-lint",
@@ -90,8 +101,6 @@ NO_KUBESPRAY = (
     "K8N_KUBESPRAY_CHECKOUT=/path/to/kubespray make test"
 )
 
-antsibull_nox.load_antsibull_nox_toml()
-
 
 def add_sanity(name: str, core: str, scope: str, *options: str) -> None:
     antsibull_nox.add_ansible_test_session(
@@ -106,8 +115,32 @@ def add_sanity(name: str, core: str, scope: str, *options: str) -> None:
     )
 
 
-for core in CORES:
-    add_sanity(core, core, "all files and Python versions", "--venv")
+def install(session: nox.Session, requirements: str, *more: str, lock: str = "default") -> None:
+    """Install a file of tests/requirements, with the locked versions."""
+    session.install(
+        "-q",
+        "-c",
+        str(LOCKS / f"{lock}.txt"),
+        "-r",
+        str(REQUIREMENTS / f"{requirements}.txt"),
+        *more,
+    )
+
+
+def locked(run: Callable[[nox.Session], None]) -> Callable[[nox.Session], None]:
+    """Apply the lock to a session of antsibull-nox, which runs pip itself."""
+
+    @wraps(run)
+    def with_lock(session: nox.Session) -> None:
+        lock = session.name if session.name == "build-import-check" else "default"
+        # A URL, because pip splits the variable at spaces.
+        session.env["PIP_CONSTRAINT"] = (LOCKS / f"{lock}.txt").as_uri()
+        run(session)
+
+    return with_lock
+
+
+antsibull_nox.load_antsibull_nox_toml()
 # The tests are not shipped, and ruff and yamllint already check them.
 add_sanity(
     "source",
@@ -120,6 +153,11 @@ add_sanity(
         if shutil.which(f"python{python}")
     ),
 )
+for registered in nox.registry.get().values():
+    registered.func = locked(registered.func)
+# These come after the loop above, because the lock has only one ansible-core.
+for core in CORES:
+    add_sanity(core, core, "all files and Python versions", "--venv")
 
 
 @nox.session(name="without-hosts", venv_backend="none")
@@ -134,7 +172,7 @@ def without_hosts(session: nox.Session) -> None:
 @nox.session
 def types(session: nox.Session) -> None:
     """mypy on the source, as configured in pyproject.toml."""
-    session.install("-q", "-r", str(REQUIREMENTS / "lint.txt"))
+    install(session, "lint")
     this_collection_alone()
     session.run("mypy")
 
@@ -142,7 +180,7 @@ def types(session: nox.Session) -> None:
 @nox.session(name="docs-site")
 def docs_site(session: nox.Session) -> None:
     """Build the documentation site offline in .cache/docs-site/html. A broken link fails the build."""
-    session.install("-q", "-r", str(REQUIREMENTS / "docs-site.txt"))
+    install(session, "docs-site")
     source, site = ROOT / ".cache" / "docs-site" / "source", ROOT / ".cache" / "docs-site" / "html"
     shutil.rmtree(source.parent, ignore_errors=True)
     source.mkdir(parents=True, mode=0o700)  # antsibull-docs refuses a folder that others may read
@@ -169,7 +207,7 @@ def docs_site(session: nox.Session) -> None:
 @nox.session(name="ansible-lint")
 def ansible_lint(session: nox.Session) -> None:
     """ansible-lint, including the playbooks that import Kubespray."""
-    session.install("-q", "-r", str(REQUIREMENTS / "ansible-lint.txt"))
+    install(session, "ansible-lint")
     # The syntax check of a file that imports Kubespray fails if Kubespray is missing.
     left_out = [] if installed_kubespray() else importing_kubespray(session)
     if left_out:
@@ -203,12 +241,21 @@ def units_newest(session: nox.Session) -> None:
     run_units(session, NEWEST_CORE, "-m", "quick")
 
 
-def run_units(session: nox.Session, core: str, *options: str) -> None:
-    session.install("-q", f"ansible-core~={core}.0", "-r", str(REQUIREMENTS / "units.txt"))
+@nox.session(name="units-old-engine", default=False)
+def units_old_engine(session: nox.Session) -> None:
+    """The tests of our patches of ansible-core, and of through_proxy, on the template engine before 2.19."""
+    tests = ("plugin_utils/_patches", "action/test_through_proxy.py")
+    run_units(session, OLD_CORE, tests=[f"tests/unit/plugins/{each}" for each in tests])
+
+
+def run_units(
+    session: nox.Session, core: str, *options: str, tests: Sequence[str] = ("tests/unit",)
+) -> None:
+    install(session, "units", "ansible-core", lock=f"units-{core}")
     report = ROOT / ".cache" / f"units-{core}.xml"
     report.unlink(missing_ok=True)
     try:
-        run_pytest(session, "tests/unit", f"--junit-xml={report}", *options)
+        run_pytest(session, *tests, f"--junit-xml={report}", *options)
     finally:
         _not_run.note_skipped(report)
 
@@ -217,7 +264,7 @@ def run_units(session: nox.Session, core: str, *options: str) -> None:
 @nox.session(name="units-host", python=HOST_PYTHONS, venv_backend="venv", default=False)
 def units_host(session: nox.Session) -> None:
     """Unit tests of module_utils on the older Python versions of hosts, without Ansible."""
-    session.install("-q", "-r", str(REQUIREMENTS / "units-host.txt"))
+    install(session, "units-host", lock="units-host")
     run_pytest(session, "tests/unit/plugins/module_utils")
 
 
@@ -248,7 +295,7 @@ def run_pytest(session: nox.Session, tests: str, *options: str) -> None:
 )
 def fuzz(session: nox.Session, bound: tuple[str, ...]) -> None:
     """Fuzz the code that reads input from hosts, peers, files and users: 100,000 inputs, or one minute."""
-    session.install("-q", f"ansible-core~={WANTED_CORE}.0", "-r", str(REQUIREMENTS / "units.txt"))
+    install(session, "units", "ansible-core")
     session.run(
         "python",
         "tests/fuzz/run.py",
@@ -261,7 +308,7 @@ def fuzz(session: nox.Session, bound: tuple[str, ...]) -> None:
 @nox.session(default=False)
 def mutants(session: nox.Session) -> None:
     """Mutation tests: the unit tests must catch 19 of 20 mutants. `-- 7 12` runs only those two."""
-    session.install("-q", f"ansible-core~={WANTED_CORE}.0", "-r", str(REQUIREMENTS / "units.txt"))
+    install(session, "units", "ansible-core")
     session.run("python", "tests/mutants/run.py", *session.posargs)
 
 
@@ -293,7 +340,7 @@ def integration(session: nox.Session) -> None:
 def integration_core(session: nox.Session, core: str) -> None:
     """Integration tests on another ansible-core, except those that need Kubespray, which accepts only one version."""
     pins = (REQUIREMENTS / "controller.txt").read_text(encoding="utf-8").splitlines()
-    others = [pin for pin in pins if not pin.startswith(("#", "ansible==", "molecule=="))]
+    others = [pin for pin in pins if not pin.startswith(("#", "ansible==", "molecule"))]
     # The package ansible 11 has ansible-core 2.18, and so on.
     session.install("-q", f"ansible=={int(core.split('.')[1]) - 7}.*", *others)
     run_integration(session, "python", {"ANSIBLE_COLLECTIONS_PATH": str(this_collection_alone())})
@@ -397,7 +444,7 @@ def with_kubespray(session: nox.Session, kubespray: str) -> dict[str, str]:
 
 
 @nox.session(default=False)
-@nox.parametrize("kubespray", KUBESPRAYS)
+@nox.parametrize("kubespray", list(KUBESPRAYS))
 def gates(session: nox.Session, kubespray: str) -> None:
     """Compare the audit with real runs of each Kubespray's assertions; prints a table of checks and versions.
 
@@ -422,14 +469,15 @@ def gates_of_many(session: nox.Session) -> None:
 
 
 @nox.session(name="e2e-online", default=False)
-@nox.parametrize("kubespray", KUBESPRAYS)
+@nox.parametrize("kubespray", list(KUBESPRAYS))
 def e2e_online(session: nox.Session, kubespray: str) -> None:
     """Deploy and reset on machines with internet access; see tests/e2e/README.md. Fetches a missing Kubespray."""
     collections = Path.home() / ".ansible" / "kubespray" / kubespray
     if not collections.is_dir():
+        commit = KUBESPRAYS[kubespray].rpartition("@")[2]
         session.run(
             str(ROOT / ".venv/bin/ansible-galaxy"), "collection", "install", "--no-deps", "-p", str(collections),
-            f"git+https://github.com/kubernetes-sigs/kubespray.git,{kubespray}", external=True,
+            f"git+https://github.com/kubernetes-sigs/kubespray.git,{commit}", external=True,
         )  # fmt: skip
     environment = with_kubespray(session, kubespray)
     session.run(
@@ -439,7 +487,7 @@ def e2e_online(session: nox.Session, kubespray: str) -> None:
 
 
 @nox.session(venv_backend="none", default=False)
-@nox.parametrize("kubespray", KUBESPRAYS)
+@nox.parametrize("kubespray", list(KUBESPRAYS))
 def controller(session: nox.Session, kubespray: str) -> None:
     """Run the controller role with each Kubespray and each local Python; prints a table of the results.
 
@@ -448,7 +496,7 @@ def controller(session: nox.Session, kubespray: str) -> None:
     session.run(
         str(ROOT / ".venv/bin/python"), "-m", "pytest", "-p", "no:cacheprovider", "-s",
         "tests/integration/test_controller_matrix.py", *session.posargs,
-        env={**ansible_environment(), "K8N_CONTROLLER": kubespray}, external=True,
+        env={**ansible_environment(), "K8N_CONTROLLER": KUBESPRAYS[kubespray]}, external=True,
     )  # fmt: skip
 
 

@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        kubespray: [v2.29.0, v2.30.0, v2.31.0]
+        kubespray: [v2.30.0, v2.31.0, v2.32.0, release-2.32]
         system:
           - name: Debian 12
             image: https://cloud.debian.org/images/cloud/bookworm/latest/debian-12-genericcloud-amd64.qcow2
@@ -41,7 +41,7 @@ jobs:
         # Not `make setup`, which is for Debian: no lab is needed here.
         run: |
           sudo python3 -m venv .venv
-          sudo .venv/bin/pip install -q -r tests/requirements/controller.txt
+          sudo .venv/bin/pip install -q -c tests/requirements/locks/default.txt -r tests/requirements/controller.txt
           mkdir -p .cache/collections/ansible_collections/k8n
           ln -s "$PWD" .cache/collections/ansible_collections/k8n/cluster
           sudo --preserve-env=K8N_E2E_NODES,K8N_E2E_USER,K8N_E2E_KEY \

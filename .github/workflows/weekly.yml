@@ -57,8 +57,7 @@ jobs:
         env:
           CORE: ${{ matrix.core }}
         run: |
-          grep nox tests/requirements/controller.txt > nox.txt
-          pip install -q -r nox.txt pyyaml
+          pip install -q -c tests/requirements/locks/default.txt antsibull-nox nox pyyaml
           nox -s "sanity-$CORE" "units(python='$PYTHON', core='$CORE')"
   e2e:
     runs-on: ubuntu-24.04

@@ -6,9 +6,12 @@
 
 from __future__ import annotations
 
+import importlib
 import os
+import sys
 from contextlib import suppress
 from pathlib import Path
+from types import ModuleType
 
 import yaml
 
@@ -30,14 +33,23 @@ def installed_kubespray(collections_path: str = COLLECTIONS_PATH) -> Path | None
 
 
 def wanted_core(collections_path: str = COLLECTIONS_PATH) -> str:
-    """Return the ansible-core version that the installed Kubespray requires, or 2.18 without Kubespray."""
+    """Return the ansible-core version that the installed Kubespray requires, or else the default Kubespray's."""
     kubespray = installed_kubespray(collections_path)
     if not kubespray:
-        return "2.18"
+        return str(kubespray_releases().DEFAULT_CORE)
     runtime = (kubespray / "meta" / "runtime.yml").read_text(encoding="utf-8")
     window = yaml.safe_load(runtime)["requires_ansible"]
     lowest = next(part for part in window.split(",") if part.startswith(">="))
     return ".".join(lowest.removeprefix(">=").split(".")[:2])
+
+
+def kubespray_releases() -> ModuleType:
+    """Import the module that names the supported Kubespray releases, also where the collection is not installed."""
+    if (path := str(this_collection_alone())) not in sys.path:
+        sys.path.append(path)
+    return importlib.import_module(
+        "ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.collection"
+    )
 
 
 def this_collection_alone() -> Path:
