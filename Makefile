@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Each target does its own setup. Those that depend on `setup` need root on Debian 12 or 13.
-.PHONY: help tools check lint types unit format docs setup demo demo-down test test-all lock e2e e2e-all e2e-one e2e-default e2e-stacked e2e-online vm bench
+.PHONY: help tools check lint types unit format docs contract setup demo demo-down test test-all lock e2e e2e-all e2e-one e2e-default e2e-stacked e2e-online vm bench
 
 TOOLS := .cache/tools
 # Python imports the checkout as ansible_collections.k8n.cluster through this link.
@@ -38,6 +38,9 @@ format: tools ## sort imports and format the Python code
 
 docs: tools ## regenerate the generated documentation
 	@$(RUN) python docs/generate.py
+
+contract: tools ## compare the supported Kubespray releases and master with what the collection relies on; see tests/contract
+	@$(RUN) python tests/contract/report.py $(if $(REPOSITORY),--repository '$(REPOSITORY)') $(REFS)
 
 setup: ## install the system packages, .venv and Kubespray
 	@tests/setup.sh

@@ -6,6 +6,8 @@
 - name: Check the command line and the installed Kubespray
   ansible.builtin.import_playbook: >-
     {{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.check_kubespray' }}
+  vars:
+    _k8n_operation: deploy
 
 # Ansible prints a banner even for a play without hosts. So import the plays in __internal, instead of the playbooks of
 # the same names, which each begin by creating the groups and checking the inventory.

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Check the command line and the installed Kubespray
   ansible.builtin.import_playbook: k8n.cluster.check_kubespray
+  vars:
+    _k8n_operation: restore
 
 - name: Open the snapshot
   hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"

@@ -20,6 +20,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from .contract.declared import Role, Search, Tag
 from .index import source
 from .index.parsing import sets, words_of
 from .index.tasks import playbook
@@ -31,17 +32,12 @@ _DOWNLOAD = re.compile(r"^  (\w+)\s*:", re.MULTILINE)
 _COMMENT = re.compile(r"^\s*#.*$", re.MULTILINE)
 _ROLE = re.compile(r"\brole:\s*[\"']?([\w/-]+)")
 _HOSTVARS = re.compile(r"\bhostvars\b(?:[^}\n]|\n\s*\|)*")
-_MADE = re.compile(r"/addons/([\w-]+)")
-# The role whose defaults all other roles share.
-_SHARED = re.compile(r"kubespray[_-]defaults")
-_ENGINE, _ADDONS, _CONTROL_PLANE = "container-engine", "kubernetes-apps", "kubernetes/control-plane"
+_MADE = re.compile(Search.ADDON_DIRECTORY)
 # The roles in _ALONE can be run on a live cluster without the rest of cluster.yml; those in _PER_HOST also affect only
 # their own host. _NOT_ALONE is an exception, because it needs results from the calico role.
-_PER_HOST = (_ENGINE, "kubernetes/node", "kubernetes/node-label", "kubernetes/node-taint")
-_ALONE = (*_PER_HOST, _ADDONS, _CONTROL_PLANE)
-_NOT_ALONE = ("kubernetes-apps/policy_controller",)
-# This role only downloads files for other roles, and changes nothing else.
-_FETCHES = "download"
+_PER_HOST = (Role.ENGINES, Role.NODE, Role.NODE_LABEL, Role.NODE_TAINT)
+_ALONE = (*_PER_HOST, Role.ADDONS, Role.CONTROL_PLANE)
+_NOT_ALONE = (Role.POLICY_CONTROLLER,)
 
 
 class Reach(NamedTuple):
@@ -114,7 +110,7 @@ class Roles:
             for part, content in parts:
                 whole = f"{name}.{part}" if part else name
                 self._made_of.setdefault(whole, set()).update(words_of(content))
-            if not _SHARED.fullmatch(role):
+            if role != Role.DEFAULTS:
                 self._given_by.setdefault(name, set()).add(role)
 
     @cached_property
@@ -175,8 +171,9 @@ class Roles:
                 whole = whole or not _is_below(role, self._named)
                 continue
             needed = {self._rarest(each) for each in self._places[place] if "always" not in each}
-            if role != _FETCHES and needed:
-                upgrades = upgrades or role == _CONTROL_PLANE
+            # The download role only fetches files for other roles, and changes nothing else.
+            if role != Role.DOWNLOAD and needed:
+                upgrades = upgrades or role == Role.CONTROL_PLANE
                 alone = _is_below(role, _ALONE) and not _is_below(role, _NOT_ALONE)
                 whole = whole or None in needed or not alone
                 per_host = per_host and _is_below(role, _PER_HOST)
@@ -197,8 +194,8 @@ class Roles:
 
         Up to Kubespray v2.30, each container engine also has a tag of its own, which would otherwise win.
         """
-        if _ENGINE in tags:
-            return _ENGINE
+        if Tag.ENGINE in tags:
+            return Tag.ENGINE
         count = {
             tag: sum(any(tag in each for each in places) for places in self._places.values())
             for tag in tags
@@ -208,7 +205,7 @@ class Roles:
     def addon(self, variable: str) -> tuple[str, list[str]] | None:
         """Return the add-on that the variable enables and its manifest directories, or None if it enables none."""
         for text in self._texts:
-            if text.condition and variable in text.words and _is_below(text.role, (_ADDONS,)):
+            if text.condition and variable in text.words and _is_below(text.role, (Role.ADDONS,)):
                 files = self.index.matching(f"roles/{text.role}/tasks/*.y*ml")
                 made = {name for file in files for name in _MADE.findall(self.index.text(file))}
                 return text.role.rpartition("/")[2], sorted(made)

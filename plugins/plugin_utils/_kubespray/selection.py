@@ -13,17 +13,15 @@ from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
 from functools import cached_property
 
+from .contract.declared import Role, Tag
 from .index.tasks import Task
 from .reach import Reach, Roles
 
-FACTS, DOWNLOAD = "facts", "download"
+FACTS, DOWNLOAD = Tag.FACTS, Tag.DOWNLOAD
 # The roles of which only a part may be run, by a task-level tag. In these, each tag covers a whole component. In other
 # roles, tasks may depend on each other through files, which an analysis of variables cannot see.
-_DIVISIBLE = ("kubernetes/node", "kubernetes-apps/ansible")
+_DIVISIBLE = (Role.NODE, Role.CLUSTER_DNS)
 _DOWNLOADED = ("downloads.", "local_release_dir")
-# The container engine roles download their own files, so they do not need the download tag.
-_ENGINE = "container-engine"
-_BOOTSTRAP = "bootstrap_os"
 # Facts that a run with --tags may leave unset. Each download sets download_force_cache and file_path_cached anew, and
 # etcd_secret_changed is true only if the same run has replaced certificates.
 _TRANSIENT = {"download_force_cache", "file_path_cached", "etcd_secret_changed"}
@@ -56,12 +54,13 @@ class Selection:
         # help for the role bootstrap_os: it selects the tasks that set the OS variables, but not the one that detects
         # the OS.
         if needs_facts and any(
-            task.role == _BOOTSTRAP or not task.runs_with({FACTS})
+            task.role == Role.BOOTSTRAP or not task.runs_with({FACTS})
             for _name, task in self._missing(tags, {FACTS})
         ):
             return Reach(None, wide.upgrades)
         words = {word for number in self._selected(tags) for word in self._tasks[number].words}
-        if tags != {_ENGINE} and any(word.startswith(_DOWNLOADED) for word in words | names):
+        # The container engine roles download their own files, so they do not need the download tag.
+        if tags != {Tag.ENGINE} and any(word.startswith(_DOWNLOADED) for word in words | names):
             tags.add(DOWNLOAD)
         return wide._replace(tags=frozenset(tags | {FACTS} if needs_facts else tags))
 
@@ -84,7 +83,7 @@ class Selection:
         # A narrower tag may also select the adduser role, as `kubelet` does. That role only ensures that the user
         # `kube` exists.
         allowed = whole | {
-            number for number, task in enumerate(self._tasks) if task.role == "adduser"
+            number for number, task in enumerate(self._tasks) if task.role == Role.ADDUSER
         }
         found: set[str] = set()
         for task in (self._tasks[number] for number in sorted(whole)):
@@ -122,7 +121,7 @@ class Selection:
         for number, task in enumerate(self._tasks):
             # Replace any earlier setter of this name, because even a skipped task overwrites its registered variable.
             setters[task.register] = [task]
-            if number in selected and task.role != _BOOTSTRAP:
+            if number in selected and task.role != Role.BOOTSTRAP:
                 for name in (self._roles.sources(task.words) & setters.keys()) - self._unset:
                     # A task that only `also` selects just computes facts. It is enough that the variable is defined for
                     # it, even if a full run would give another value.
@@ -136,5 +135,14 @@ class Selection:
                         if not setter.runs_with(tags) and ("_" in name or setter.role == task.role):
                             yield name, setter
             for name in task.facts:
-                earlier = [each for each in setters.get(name, ()) if each.source != task.source]
+                earlier = [each for each in setters.get(name, ()) if not _repeats(task, each, name)]
                 setters[name] = [*earlier, task]
+
+
+def _repeats(task: Task, earlier: Task, name: str) -> bool:
+    """Return whether `task` sets the fact to the same value under the same condition, so that it alone is enough."""
+    now, before = (
+        (each.entry["set_fact"].get(name), each.entry.get("when")) if "set_fact" in each.entry else each.source
+        for each in (task, earlier)
+    )
+    return bool(now == before)

@@ -13,9 +13,10 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-import yaml
-
-_DRAIN = "pre-upgrade"
+from .collection import damaged
+from .contract.declared import Playbook, Role, Tag
+from .index import source
+from .index.tasks import tag_set
 
 
 def of_cluster(root: Path) -> list[str]:
@@ -24,7 +25,9 @@ def of_cluster(root: Path) -> list[str]:
     Tags that a draining play also has are left out, so that a run with these tags drains no node.
     """
     plays = _from_first_drain(root)
-    return sorted(set[str]().union(*plays).difference(*(tags for tags in plays if _DRAIN in tags)))
+    return sorted(
+        set[str]().union(*plays).difference(*(tags for tags in plays if Tag.PRE_UPGRADE in tags))
+    )
 
 
 def from_first_drain(root: Path) -> list[str]:
@@ -35,25 +38,22 @@ def from_first_drain(root: Path) -> list[str]:
 def _from_first_drain(root: Path) -> list[set[str]]:
     """Return the tags of each play, starting with the first that drains nodes.
 
-    Return [] if those plays have untagged work, which a run with --tags would miss.
+    Return [] if those plays have untagged work, which a run with --tags would miss. Raises KubesprayError.
     """
-    try:
-        plays = yaml.safe_load((root / "playbooks/upgrade_cluster.yml").read_bytes())
-        tags = [
-            {tag for role in play.get("roles", ()) for tag in _listed(role.get("tags", []))}
-            for play in plays
-        ]
-        first = [_DRAIN in each for each in tags].index(True)
-        return tags[first:] if all(map(_is_tagged, plays[first:])) else []
-    except (OSError, yaml.YAMLError, AttributeError, LookupError, TypeError, ValueError):
-        return []
+    file = f"playbooks/{Playbook.UPGRADE}.yml"
+    plays = source.of(root).entries(file)
+    tags = [{tag for role in _roles(play) for tag in tag_set(role.get("tags"))} for play in plays]
+    first = next((number for number, each in enumerate(tags) if Tag.PRE_UPGRADE in each), None)
+    if first is None:
+        raise damaged(f"{root / file}: no play has a role with the tag {Tag.PRE_UPGRADE}.")
+    return tags[first:] if all(map(_is_tagged, plays[first:])) else []
 
 
 def _is_tagged(play: Mapping[str, Any]) -> bool:
-    return play.keys().isdisjoint(("pre_tasks", "tasks", "post_tasks")) and all(
-        role.get("tags") or role["role"].endswith("defaults") for role in play["roles"]
+    return play.keys().isdisjoint(("import_playbook", "pre_tasks", "tasks", "post_tasks")) and all(
+        role.get("tags") or role.get("role") == Role.DEFAULTS for role in _roles(play)
     )
 
 
-def _listed(tags: str | list[str]) -> list[str]:
-    return [tags] if isinstance(tags, str) else tags
+def _roles(play: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    return [each if isinstance(each, Mapping) else {"role": each} for each in play.get("roles", ())]

@@ -13,6 +13,7 @@ import json
 from collections.abc import Mapping, Sequence
 
 from .._kubespray.collection import COLLECTION
+from .._kubespray.contract.declared import Playbook, Tag
 
 Command = list[str]
 KUBESPRAY, SNAPSHOT = "k8n.cluster.kubespray", "k8n.cluster.snapshot"
@@ -22,7 +23,7 @@ PREPARE, PREFLIGHT = "k8n.cluster.prepare", "k8n.cluster.preflight"
 PREFLIGHT_WITH_FACTS = "k8n.cluster.preflight_with_facts"
 VERIFY, ADOPT = CHECKS = ("k8n.cluster.verify", "k8n.cluster.adopt")
 # Kubespray's tags for the local load balancer through which each kubelet reaches the API servers.
-BALANCERS = "haproxy,nginx"
+BALANCERS = f"{Tag.HAPROXY},{Tag.NGINX}"
 
 
 def extra_vars(**variables: object) -> list[str]:
@@ -50,13 +51,13 @@ AFTER_FULL_RUN = {"k8n_verify_after_deploy": True, "k8n_verify_after_step": True
 # The command that caches the facts of all hosts. Kubespray needs them even with --limit: to add a worker, and to
 # compute no_proxy. It runs through k8n.cluster.kubespray, which honors the user's waivers, and skips bootstrap_os so
 # that nothing is installed on the other hosts.
-FACTS = [KUBESPRAY, *extra_vars(k8n_playbook="facts"), "--skip-tags", "bootstrap_os"]
+FACTS = [KUBESPRAY, *extra_vars(k8n_playbook=Playbook.FACTS), "--skip-tags", Tag.BOOTSTRAP]
 
 # The tags that select Kubespray's cert-manager role, then the arguments that skip that role and that run it without the
 # task that deletes its namespace. See cert_manager.py.
-CERT_MANAGER_TAGS = frozenset({"apps", "cert-manager", "ingress-controller", "upgrade"})
-SKIP_CERT_MANAGER = ("--skip-tags", "cert-manager")
-UPDATE_CERT_MANAGER = ("--tags", "cert-manager", "--skip-tags", "upgrade")
+CERT_MANAGER_TAGS = frozenset({Tag.APPS, Tag.CERT_MANAGER, Tag.INGRESS, Tag.UPGRADE})
+SKIP_CERT_MANAGER = ("--skip-tags", Tag.CERT_MANAGER)
+UPDATE_CERT_MANAGER = ("--tags", Tag.CERT_MANAGER, "--skip-tags", Tag.UPGRADE)
 
 
 class OnRunners(list[str]):

@@ -17,11 +17,14 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import is_imported
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.contract import check
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.options import (
     AUTO_APPROVE,
     flag,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.planning.proposal import (
+    Proposal,
     propose,
     propose_first,
 )
@@ -70,6 +73,10 @@ class ActionModule(ControllerAction):
         view = View(self, task_vars, arguments)
         given = readers(self, task_vars)(view.hosts[0])(AUTO_APPROVE) if converges else None
         auto_approve = given is not None and flag({AUTO_APPROVE: given}, AUTO_APPROVE)
-        proposal = propose_first(view) if converges and view.record is None else propose(view)
+        if refused := check.refusal(view.root, "plan"):
+            made = model.Plan((), (refused,), "", view.digest)
+            proposal = Proposal(made, view, view.findings, None, (), ())
+        else:
+            proposal = propose_first(view) if converges and view.record is None else propose(view)
         review = Review(arguments, self._task.check_mode, display, say, auto_approve)
         return review.decide(proposal)

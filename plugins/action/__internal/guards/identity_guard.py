@@ -10,6 +10,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.contract import check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery import identity
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
@@ -30,8 +31,11 @@ class ActionModule(ControllerAction):
         hosts = Hosts.of(view.groups, view.hostvars, {**arguments["others"], **arguments["probes"]})
         allowed = {*view.extra.get("_k8n_replaces", ()), *identity.external(hosts, view.hostvars)}
         probes = arguments["probes"]
-        if refused := identity.refusal(hosts, probes, allowed) or identity.uninspected(
-            hosts, probes, allowed
+        # This is the first guard of every run that configures hosts, so it also checks what the later guards rely on.
+        if refused := (
+            check.refusal(view.root, "kubespray")
+            or identity.refusal(hosts, probes, allowed)
+            or identity.uninspected(hosts, probes, allowed)
         ):
             raise RefusedError(
                 "\n".join(text.refusals([refused])), "Kubespray was not started. See REFUSED above."

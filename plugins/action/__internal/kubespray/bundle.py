@@ -25,7 +25,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.bundle impo
     images,
     make,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.contract import check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 
 
@@ -47,6 +49,8 @@ class ActionModule(ControllerAction):
             raise RefusedError("", collection.not_installed())
         if not hosts:
             raise RefusedError("", "The inventory has no host in kube_control_plane.")
+        if refused := check.refusal(root, "bundle"):
+            raise RefusedError("\n".join(text.refusals([refused])), "Nothing was downloaded.")
         path = Path(arguments["path"]) / make.MANIFEST
         try:
             old = path.read_bytes() if path.is_file() else b""

@@ -14,6 +14,7 @@ from ansible import context
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.release import __version__ as core_version
 from ansible.utils.vars import load_extra_vars
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import targets
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waiver_variable
@@ -30,6 +31,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, needs
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.contract import check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import STEP
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.become import logs_in_as_root
@@ -42,6 +44,7 @@ class ActionModule(ControllerAction):
     spec: ClassVar = {
         "read_only": {"type": "bool", "default": False},
         "adds_become": {"type": "bool", "default": False},
+        "operation": {"type": "str", "default": "", "choices": ["", "deploy", "restore"]},
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -58,6 +61,10 @@ class ActionModule(ControllerAction):
             }
         except collection.KubesprayError as exc:
             mistakes.append(str(exc))
+        else:
+            operation = arguments["operation"]
+            if operation and (refused := check.refusal(kubespray.path, operation)):
+                mistakes.append(Fix(f"{refused[0]} {refused[1].text}", refused[1].commands))
         mistakes += waiver_variable.read(self._loader, self._templar, task_vars)[1]
         if "k8n_playbook" in task_vars and "k8n_playbook" not in load_extra_vars(self._loader):
             mistakes.append(
@@ -124,3 +131,5 @@ def _announce(result: dict[str, Any]) -> None:
         f"Kubespray {result['kubespray_version']} in {result['kubespray_path']}\n"
         f"ansible-core {core_version} (Kubespray requires {result['ansible_core_window']})"
     )
+    if untested := check.untested(result["kubespray_version"]):
+        say(f"WARNING: {untested}", C.COLOR_WARN)

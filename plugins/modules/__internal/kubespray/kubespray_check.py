@@ -13,6 +13,7 @@ author:
 description:
   - Finds the installed collection C(kubernetes_sigs.kubespray) and reads its version, supported ansible-core
     versions, and required collections and Python libraries.
+  - Warns if that version is newer than the newest tested release.
   - Checks that the waivers of Kubespray's own checks, in the variable C(k8n_waivers), are well-formed and have not
     expired.
   - Checks that C(k8n_playbook), if set, is an extra variable, because it has no effect otherwise.
@@ -33,6 +34,12 @@ options:
     description: Whether the playbook runs Kubespray with C(-b) by itself, so that the command needs no such option.
     type: bool
     default: false
+    version_added: 0.5.0
+  operation:
+    description: Also check that Kubespray has the roles, files, tags and variables that this operation needs.
+    type: str
+    default: ""
+    choices: ["", deploy, restore]
     version_added: 0.5.0
 """
 

@@ -20,6 +20,7 @@ from ..._ansible.templates import ERRORS
 from ..._checks import targets
 from ..._execution.variables import TEMPLATE, is_trusted
 from ..._kubespray import variable_names
+from ..._kubespray.contract.declared import Role
 from ..._kubespray.settings.chosen import is_secret
 from ..._kubespray.settings.values import Values
 from ..._text import secrets
@@ -33,7 +34,7 @@ CERTIFICATE_KEY = "kubeadm_certificate_key"
 _STARTS_UPLOAD = "etcd_deployment_type"
 # Matches the paths of Kubespray's roles that never run on workers. Every other role is assumed to run there.
 _NOT_ON_WORKERS = re.compile(
-    r"roles/(kubernetes/(control-plane|client)/|kubernetes-apps/(?!policy_controller/)|recover_|remove|reset/)"
+    rf"roles/({Role.CONTROL_PLANE}/|{Role.CLIENT}/|(?!{Role.POLICY_CONTROLLER}/){Role.ADDONS}/|recover_|remove|reset/)"
     r"|.*/molecule/"
 )
 _DEFINITION = re.compile(r"^(\w+):", re.MULTILINE)

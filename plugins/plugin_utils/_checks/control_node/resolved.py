@@ -21,10 +21,12 @@ from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.loader import callback_loader
 from ansible.release import __version__ as _core_version
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
 from ..._inventory import groups as _groups
 from ..._inventory import roles
 from ..._kubespray import collection
+from ..._kubespray.contract import check as contract
 from ..isolation import crashed, describe, isolated
 from ..listed import OF_CONFIG_KEYS, OF_CONTROLLER, OF_SSH
 from ..model import Finding, Judged, Skipped
@@ -57,6 +59,8 @@ def _evaluate(
 ) -> tuple[dict[str, Any], Judged]:
     kubespray = collection.find()
     found, findings = versions.check(kubespray, _core_version)
+    if found["kubespray"] and (refused := contract.refusal(kubespray, "preflight")):
+        findings.append(block("kubespray_unreadable", *refused))
     in_effect = C.config.get_config_value("CONFIG_FILE")
     keys = config_keys.read(Path(in_effect)) if in_effect else []
     in_force = InForce(in_effect, keys)

@@ -64,14 +64,17 @@
     - "*/kubeadm-upgrade.yml: *Upgrade * control plane node*"
     - "etcd/tasks/clean_v2_store.yml: Stop etcd"
 - harmless: It runs only on a control plane host that has not joined.
-  tasks: ["*/kubeadm-secondary.yml: Reset cert directory"]
+  tasks: ["*/kubeadm-secondary.yml: Reset cert directory*"]
 - harmless: It needs etcd_backup_retention_count, which asks for it.
   tasks: ["etcd/handlers/*: Remove old etcd backups"]
+- harmless: It needs kubeadm_backup_retention_count, which asks for it.
+  tasks: ["*/kubeadm-backup-cleanup.yml: Remove old kubeadm *"]
 - harmless: It prepares the operating system, and has nothing left to do on a deployed host.
   tasks:
     - "bootstrap_os/*: Add proxy to *"
     - "bootstrap_os/*: Remove podman network cni"
     - "bootstrap_os/*: *-upgrade*"
+    - "bootstrap_os/*: Reboot openSUSE MicroOS after transactional package changes"
     - "system_packages/*: Remove legacy docker repo file"
     - "system_packages/*: Manage packages"
     - "kubernetes/preinstall/*: Remove swapfile *"
@@ -99,3 +102,4 @@
     - "network_plugin/calico/rr/tasks/pre.yml: *"
     - "*: *Remove legacy addon dir and manifests"
     - "*: Metrics Server | Delete addon dir"
+    - "*: Node Feature Discovery | Remove obsolete master Service*"

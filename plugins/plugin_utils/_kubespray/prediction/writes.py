@@ -15,6 +15,7 @@ from collections.abc import Set as AbstractSet
 from typing import NamedTuple
 
 from ..assertions.names import strings
+from ..contract.declared import Role, Tag
 from ..index.parsing import words_of
 from ..index.tasks import Task
 from ..reach import Roles
@@ -31,7 +32,7 @@ _WRITERS = {
 }
 # By role: the files that its commands, such as kubeadm, write. No task option names them, so they are listed here.
 _BY_COMMANDS = {
-    "kubernetes/control-plane": (
+    Role.CONTROL_PLANE: (
         "{{ kube_config_dir }}/*.conf",
         "{{ kube_manifest_dir }}/kube-*.yaml",
         "{{ kube_manifest_dir }}/etcd.yaml",
@@ -40,8 +41,8 @@ _BY_COMMANDS = {
         "/var/lib/kubelet/*config.yaml",
         "/var/lib/kubelet/kubeadm-flags.env",
     ),
-    "etcd": ("{{ etcd_cert_dir }}/*.pem",),
-    "container-engine/containerd": (
+    Role.ETCD: ("{{ etcd_cert_dir }}/*.pem",),
+    Role.CONTAINERD: (
         "{{ containerd_bin_dir }}/containerd*",
         "{{ containerd_bin_dir }}/ctr",
     ),
@@ -51,7 +52,7 @@ _OF_KUBEADM = (
     "DaemonSet.apps/kube-system/kube-proxy",
     "Deployment.apps/kube-system/coredns",
 )  # fmt: skip
-_CHANGE_KUBEADM = ("kubernetes/control-plane", "kubernetes/kubeadm", "win_nodes/kubernetes_patch")
+_CHANGE_KUBEADM = (Role.CONTROL_PLANE, Role.KUBEADM, Role.WINDOWS_PATCH)
 # Matches the kind and name of a DaemonSet, Deployment or ConfigMap in a template, even one that cannot be rendered
 # before the run.
 _WORKLOAD = re.compile(
@@ -82,7 +83,8 @@ def find(roles: Roles, hosts: Iterable[Values], tags: AbstractSet[str]) -> Write
     tasks = [
         task
         for task in roles.playbook.tasks
-        if (not tags or task.runs_with(tags)) and not task.source[0].startswith("roles/download/")
+        if (not tags or task.runs_with(tags))
+        and not task.source[0].startswith(f"roles/{Role.DOWNLOAD}/")
     ]
     found: dict[str, set[str]] = {kind: set() for kind in ("file", "sysctl", "object", "node")}
     for values in (prepared(roles.index, each) for each in hosts):
@@ -115,7 +117,7 @@ def _of_host(roles: Roles, values: Values, tasks: Sequence[Task]) -> Iterator[tu
         str([task.entry.get(key) for task in running for key in ("loop", "with_items")])
     )
     for task in running:
-        is_addon = task.role.startswith(("kubernetes-apps", "network_plugin"))
+        is_addon = task.role.startswith((Role.ADDONS, Role.PLUGINS))
         if has_output(task) and (task.facts & loops or (is_addon and applies_objects)):
             rendered = renderer.render([task])[0] or ()
             yield from (("object", each.target) for each in rendered if each.kind == "object")
@@ -127,7 +129,7 @@ def _of_host(roles: Roles, values: Values, tasks: Sequence[Task]) -> Iterator[tu
             yield "object", f"{kind}{'' if kind == 'ConfigMap' else '.apps'}/kube-system/{name}"
     # Add the files and objects that each role's commands write. Skip a role if only its fact-gathering tasks run.
     for task in {
-        each.role: each for each in running if not each.tags & {"facts", "always"}
+        each.role: each for each in running if not each.tags & {Tag.FACTS, "always"}
     }.values():
         yield from (("object", each) for each in _OF_KUBEADM if task.role in _CHANGE_KUBEADM)
         for template in _BY_COMMANDS.get(task.role, ()):

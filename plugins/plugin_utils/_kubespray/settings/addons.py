@@ -16,23 +16,11 @@ from typing import Any, NamedTuple
 
 from ..._ansible.templates import trusted
 from ..collection import unreadable
+from ..contract.declared import ADDONS_WITH_IMAGES, Role
 from . import files
 from .prerequisites import version
 from .values import Values
 
-# Maps the variable that enables an add-on to its role, for add-ons whose manifests use images that are not in
-# Kubespray's `downloads`.
-ROLES = {
-    "local_path_provisioner_enabled": "kubernetes-apps/external_provisioner/local_path_provisioner",
-    "node_feature_discovery_enabled": "kubernetes-apps/node_feature_discovery",
-    "nvidia_accelerator_enabled": "kubernetes-apps/container_engine_accelerator/nvidia_gpu",
-    "scheduler_plugins_enabled": "kubernetes-apps/scheduler_plugins",
-    "azure_csi_enabled": "kubernetes-apps/csi_driver/azuredisk",
-    "cinder_csi_enabled": "kubernetes-apps/csi_driver/cinder",
-    "gcp_pd_csi_enabled": "kubernetes-apps/csi_driver/gcp_pd",
-    "upcloud_csi_enabled": "kubernetes-apps/csi_driver/upcloud",
-    "vsphere_csi_enabled": "kubernetes-apps/csi_driver/vsphere",
-}
 IMAGE_LINE = re.compile(r"^[ -]*image: *(\S.*?) *$", re.MULTILINE)
 _CILIUM_CHARTS = "https://helm.cilium.io"
 _BY_TAG = {"image": {"useDigest": False}}
@@ -122,7 +110,7 @@ def charts(values: Values, root: Path) -> Iterator[Chart]:
             )
     if _has_approver(values):
         variable = "kubelet_csr_approver_repository_url"
-        url = _in_role(values, root / "roles/kubernetes-apps/kubelet-csr-approver").text(variable)
+        url = _in_role(values, root / "roles" / Role.CSR_APPROVER).text(variable)
         yield Chart("kubelet-csr-approver", url or "", variable, "helm")
     if _has_cni_chart(values):
         variable = "custom_cni_chart_repository_url"
@@ -154,13 +142,13 @@ def templates(role: Path) -> list[str]:
 
 
 def _roles(values: Values) -> Iterator[str]:
-    yield from (role for variable, role in ROLES.items() if values.flag(variable))
+    yield from (role for variable, role in ADDONS_WITH_IMAGES.items() if values.flag(variable))
     if values.flag("cinder_csi_enabled"):
-        yield "kubernetes-apps/snapshots/snapshot-controller"
+        yield Role.SNAPSHOT_CONTROLLER
     if values.text("kube_network_plugin") == "kube-ovn":
-        yield "network_plugin/kube-ovn"
+        yield Role.KUBE_OVN
     if values.text("cloud_provider") == "external":
-        yield f"kubernetes-apps/external_cloud_controller/{values.text('external_cloud_provider')}"
+        yield f"{Role.CLOUD_CONTROLLERS}/{values.text('external_cloud_provider')}"
 
 
 def _cilium(values: Values) -> Iterator[Image]:
@@ -174,7 +162,9 @@ def _cilium(values: Values) -> Iterator[Image]:
     old = re.match(r"v?1\.1[0-5]\.", values.text("cilium_version") or "")
     envoy = flag("envoy.enabled")
     if flag("l7Proxy") is not False and (not old if envoy is None else envoy):
-        parts.append(("envoy", "cilium_hubble_envoy", ""))
+        # Kubespray v2.32 renamed these variables.
+        is_renamed = values.raw("cilium_envoy_image_repo") is not None
+        parts.append(("envoy", "cilium_envoy" if is_renamed else "cilium_hubble_envoy", ""))
     for key, prefix, suffix in parts:
         repository = cilium_value(values, f"{key}.image.repository") or values.text(
             f"{prefix}_image_repo"

@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ..contract.declared import File
 from .values import Values
 
 _HOST = re.compile(r"[\w.-]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*")
@@ -27,7 +28,7 @@ def read(root: Path, values: Values) -> dict[str, Any]:
     name = _host(values.text("apiserver_loadbalancer_domain_name")) if balancer else None
     # Up to v2.28, Kubespray maps the load balancer's name to its address in /etc/hosts, so the name need not be in DNS.
     # Later releases do not, despite their documentation.
-    if address and (root / "roles/kubernetes/preinstall/tasks/0090-etchosts.yml").is_file():
+    if address and (root / File.HOSTS_FILE_TASKS).is_file():
         name = address
     port = str(balancer.get("port") or values.number("kube_apiserver_port"))
     kube_vip = values.flag("kube_vip_enabled")

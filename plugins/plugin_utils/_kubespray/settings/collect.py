@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ..collection import Kubespray
+from ..contract.declared import File
 from . import (
     api_endpoint,
     dns,
@@ -111,7 +112,7 @@ def _runs_amazon_linux_extras(root: Path) -> bool:
     """Return whether Kubespray runs amazon-linux-extras unconditionally on Amazon Linux."""
     return any(
         "amazon-linux-extras" in str(task) and "when" not in task
-        for path in root.glob("roles/bootstrap[-_]os/tasks/amzn.yml")
+        for path in root.glob(File.AMAZON_TASKS)
         for task in files.tasks(path)
     )
 

@@ -13,10 +13,11 @@ from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any
 
+from ..contract.declared import File, Search
 from . import files
 from .values import Values
 
-_FILE = "kube_resolv_conf"
+_FILE = Search.RESOLV_CONF
 
 
 def read(root: Path, values: Values, extra_vars: Collection[str]) -> dict[str, Any]:
@@ -37,7 +38,7 @@ def read(root: Path, values: Values, extra_vars: Collection[str]) -> dict[str, A
         # Kubespray's kube_resolv_conf for each OS. It loads these with include_vars, so they override the inventory.
         "resolv_conf_by_os": [
             [path.stem, str(found)]
-            for path in sorted(root.glob("roles/kubernetes/node/vars/*.yml"))
+            for path in sorted(root.glob(File.NODE_VARS))
             if (found := files.variables(path).get(_FILE))
         ],
         "manages_host": mode != "none" and values.text("resolvconf_mode") == "host_resolvconf",

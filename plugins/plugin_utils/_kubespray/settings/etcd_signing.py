@@ -15,11 +15,12 @@ from pathlib import Path
 from typing import Any
 
 from ..._ansible.templates import trusted
+from ..contract.declared import File
 from .values import Values
 
 _FILES = (
-    ("etcd_config_dir", "openssl.conf", "0640"),
-    ("etcd_script_dir", "make-ssl-etcd.sh", "0700"),
+    ("etcd_config_dir", File.ETCD_OPENSSL, "0640"),
+    ("etcd_script_dir", File.ETCD_SIGNING, "0700"),
 )
 # The variables that openssl.conf reads for each etcd member.
 _ADDRESSES = (
@@ -40,8 +41,8 @@ def files(
         return []
     hostvars = {host: _addresses(variables) for host, variables in members.items()}
     values, found = values.beside({"hostvars": hostvars}), []
-    for variable, name, mode in _FILES:
-        template = (root / "roles/etcd/templates" / f"{name}.j2").read_text("utf-8")
+    for variable, file, mode in _FILES:
+        name, template = Path(file).stem, (root / file).read_text("utf-8")
         content = values.evaluate(trusted(template), escape_backslashes=False)
         if not (content and (directory := values.text(variable))):
             return []

@@ -15,10 +15,11 @@ from pathlib import Path
 from typing import Any
 
 from ..collection import SWITCH
+from ..contract.declared import File, Role, Search
 from . import files
 from .values import Values
 
-_VERSION = re.compile(r"ansible_(?:kernel|facts\W+kernel)\b.*? is version\(\W*(\d[\d.]*)\W")
+_VERSION = re.compile(Search.KERNEL_VERSION)
 
 
 def read(
@@ -80,18 +81,18 @@ def _loaded(root: Path, values: Values) -> Iterator[dict[str, Any]]:
 
 
 def _task_files(root: Path, values: Values) -> Iterator[Path]:
-    roles = ["kubernetes/preinstall", "kubernetes/node"]
+    roles = [Role.PREINSTALL, Role.NODE]
     roles += [
-        f"network_plugin/{plugin}" for plugin in [values.text("kube_network_plugin")] if plugin
+        f"{Role.PLUGINS}/{plugin}" for plugin in [values.text("kube_network_plugin")] if plugin
     ]
-    roles += [f"container-engine/{name}" for name in _engines(root, values)]
+    roles += [f"{Role.ENGINES}/{name}" for name in _engines(root, values)]
     for role in roles:
         yield from sorted((root / "roles" / role / "tasks").glob("*.y*ml"))
 
 
 def _engines(root: Path, values: Values) -> Iterator[str]:
     """The additional container runtimes that are switched on."""
-    for task in files.tasks(root / "roles/container-engine/tasks/main.yml"):
+    for task in files.tasks(root / File.ENGINE_TASKS):
         loop = task.get("loop")
         for item in loop if isinstance(loop, list) else ():
             if isinstance(item, dict) and item.get("role") and values.truth(item.get("enabled")):
@@ -107,7 +108,7 @@ def _names(name: Any, task: dict[str, Any], values: Values) -> list[str]:
 def _least_version(root: Path, values: Values) -> str | None:
     """Return the lowest kernel version that passes all applicable Kubespray assertions."""
     found = []
-    for task in files.tasks(root / "roles/kubernetes/preinstall/tasks/0040-verify-settings.yml"):
+    for task in files.tasks(root / File.VERIFY_SETTINGS):
         given = task.get("assert") or task.get("ansible.builtin.assert")
         match = _VERSION.search(str(given.get("that"))) if isinstance(given, dict) else None
         when = task.get("when")

@@ -17,6 +17,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from ..contract.declared import File, Search
 from . import files, network
 from .rendered import cilium_tunnel
 from .values import Values
@@ -57,7 +58,7 @@ UPSTREAM = {
     "ovn-northd": 6643,
 }
 # The task files that install the node-local API server proxy, and the proxy's process name.
-_PROXIES = {"loadbalancer/nginx-proxy.yml": "nginx", "loadbalancer/haproxy.yml": "haproxy"}
+_PROXIES = {Search.NGINX_TASKS: "nginx", Search.HAPROXY_TASKS: "haproxy"}
 _AT_END = re.compile(r":(\d+)\"?$")
 
 
@@ -131,7 +132,7 @@ def _local_proxy(root: Path, values: Values) -> Iterator[dict[str, Any]]:
     local = values.number("loadbalancer_apiserver_port") or apiserver
     health = values.number("loadbalancer_apiserver_healthcheck_port")
     why = "local Kubernetes API proxy"
-    for task in files.tasks(root / "roles/kubernetes/node/tasks/main.yml"):
+    for task in files.tasks(root / File.NODE_TASKS):
         proxy = _PROXIES.get(str(task.get("import_tasks") or task.get("include_tasks")))
         when = task.get("when")
         if proxy and values.of_groups(NODES, CLUSTER).holds(when):

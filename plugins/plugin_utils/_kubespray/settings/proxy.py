@@ -17,6 +17,7 @@ from typing import Any
 
 from ..._ansible.templates import ERRORS
 from ..._inventory import groups as _groups
+from ..contract.declared import File
 from . import files
 from .values import Values
 
@@ -49,7 +50,7 @@ def no_proxy(root: Path, values: Values, hostvars: Mapping[str, Any]) -> str | N
 
 def _written(root: Path) -> Iterator[tuple[Any, Mapping[str, Any]]]:
     """Yield each set_fact template for no_proxy, with the vars of its task."""
-    for path in sorted((root / "roles/network_facts/tasks").glob("*.y*ml")):
+    for path in sorted(root.glob(File.NETWORK_FACTS_TASKS)):
         for task in files.tasks(path):
             facts = task.get("ansible.builtin.set_fact") or task.get("set_fact")
             if isinstance(facts, Mapping):

@@ -14,13 +14,14 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ..contract.declared import File
 from ..index.parsing import parse, words_of
 from .addons import cilium_value
 from .files import as_templates
 from .values import Values
 
-KUBELET = "roles/kubernetes/node/templates/kubelet-config.v1beta1.yaml.j2"
-CILIUM = "roles/network_plugin/cilium/templates/values.yaml.j2"
+KUBELET = File.KUBELET_CONFIG
+CILIUM = File.CILIUM_VALUES
 # The value of a variable that can be evaluated only during the run.
 LATER = "k8n-later"
 _EXPRESSION = re.compile(r"\{[{%].*?[%}]\}", re.DOTALL)

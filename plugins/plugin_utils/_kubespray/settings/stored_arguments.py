@@ -21,6 +21,7 @@ from typing import Any
 
 import yaml
 
+from ..contract.declared import File
 from .arguments import FLAGS, GATES, VARIABLES
 from .values import Values
 
@@ -41,7 +42,7 @@ _SECTIONS = {
 
 def template_flags(root: Path) -> set[str]:
     """Return every word in Kubespray's kubeadm-config templates: a superset of the flags that it sets itself."""
-    templates = root.glob("roles/kubernetes/control-plane/templates/kubeadm-config.*")
+    templates = root.glob(File.KUBEADM_CONFIG)
     return {
         name
         for path in templates

@@ -25,24 +25,26 @@ from ansible.playbook.role.include import RoleInclude
 from ..._ansible import without_facts
 from ..._inventory.groups import CLUSTER_GROUPS
 from ..collection import damaged
+from ..contract import declared
 from .values import Values
 
 # The roles whose variables are loaded. Later ones override earlier ones, so a role's own defaults win over the shared
 # defaults, which come first.
 _ROLES = (
-    "kubespray[_-]defaults",
-    "etcd",
-    "etcd_defaults",
-    "container-engine/*",
-    "kubernetes-apps/ansible",
-    "kubernetes-apps/metallb",
-    "kubernetes/preinstall",
-    "kubernetes/kubeadm_common",
-    "kubernetes/node",
-    "kubernetes/control-plane",
-    "network_facts",
-    "system_packages",
-    "network_plugin/*",
+    declared.Role.FORMER_DEFAULTS,
+    declared.Role.DEFAULTS,
+    declared.Role.ETCD,
+    declared.Role.ETCD_DEFAULTS,
+    f"{declared.Role.ENGINES}/*",
+    declared.Role.CLUSTER_DNS,
+    declared.Role.METALLB,
+    declared.Role.PREINSTALL,
+    declared.Role.KUBEADM_COMMON,
+    declared.Role.NODE,
+    declared.Role.CONTROL_PLANE,
+    declared.Role.NETWORK_FACTS,
+    declared.Role.PACKAGES,
+    f"{declared.Role.PLUGINS}/*",
 )
 # Some variables depend on facts, which may not be gathered yet. These facts of a typical host are used instead.
 _STAND_IN = {

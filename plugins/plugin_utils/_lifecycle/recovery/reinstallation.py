@@ -19,6 +19,7 @@ from typing import NamedTuple
 from ..._checks.deployed.situation import RECOVERING
 from ..._inventory.deployed import Deployed
 from ..._inventory.quorum import majority
+from ..._kubespray.contract.declared import Tag
 from ..._live.installed import Hosts
 from ..._text.words import some
 from ..messages import Refusal
@@ -37,7 +38,8 @@ from ..playbooks import (
 from .mid_upgrade import Remaining
 
 # The tags of the roles that precede etcd in cluster.yml.
-BASE = "bootstrap_os,preinstall,container-engine,download"
+BASE = f"{Tag.BOOTSTRAP},{Tag.PREINSTALL},{Tag.ENGINE},{Tag.DOWNLOAD}"
+_ETCD = f"{Tag.DOWNLOAD},{Tag.FACTS},{Tag.ETCD}"
 # Keeps Kubespray from waiting for control plane nodes to be Ready, which they may become only once the network plugin
 # is installed.
 NO_WAIT = extra_vars(control_plane_node_become_ready_tries=0)
@@ -184,9 +186,9 @@ class Reinstallation(NamedTuple):
             # Include the surviving members in the etcd run, because Kubespray adds a member only if it runs on all of
             # them.
             yield [*kubespray(*self.joining), "--tags", BASE]
-            yield [*kubespray(*self.survivors, *self.joining), "--tags", "download,facts,etcd"]
+            yield [*kubespray(*self.survivors, *self.joining), "--tags", _ETCD]
         elif rest := [host for host in self.stale if host not in self.hosts]:
-            yield [*kubespray(*rest), "--tags", "download,facts,etcd"]
+            yield [*kubespray(*rest), "--tags", _ETCD]
         if first in self.hosts:
             yield kubespray(first)
         if others:

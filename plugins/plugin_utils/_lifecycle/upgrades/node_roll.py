@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ..._files.state import operation
+from ..._kubespray.contract.declared import Tag
 from ..._live.cluster import Cluster
 
 
@@ -106,7 +107,7 @@ class NodeRoll(NamedTuple):
     @property
     def after_preparation(self) -> list[str]:
         """The ansible-playbook arguments that skip the preparation, for a run on prepared hosts."""
-        return ["--tags", ",".join(["facts", *self.resume_tags])] if self.resume_tags else []
+        return ["--tags", ",".join([Tag.FACTS, *self.resume_tags])] if self.resume_tags else []
 
     @property
     def has_waves(self) -> bool:

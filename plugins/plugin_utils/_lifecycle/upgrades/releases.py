@@ -18,6 +18,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
 from ..._kubespray import collection, variable_names, versions
+from ..._kubespray.contract.declared import File, Role, Search
 from ..._kubespray.index import source
 from ..._kubespray.installation import pythons
 from ..._kubespray.settings import unread
@@ -29,8 +30,6 @@ from .route import MADE_BY
 # Variables that describe a release's content, and therefore differ in every release.
 _CONTENT = re.compile(r"_(versions?|checksums?|image_tag|image_repo|url)$|^downloads$")
 _ADD_ON = re.compile(r"_enabled$|^(enable|deploy)_")
-# Matches the version check with which Kubespray's etcd role refuses older members.
-_ETCD_FROM = re.compile(r"etcd_current_version is version\('([0-9.]+)', '<'\)")
 
 
 class Release(NamedTuple):
@@ -92,7 +91,7 @@ def read(tag: str, root: Path, values: Values, search_path: str) -> Release:
         tag,
         values,
         variable_names.known(root),
-        frozenset(path.name for path in root.glob("roles/network_plugin/*")),
+        frozenset(path.name for path in root.glob(f"roles/{Role.PLUGINS}/*")),
         versions.read(kubespray.version, values.text("kube_version"), values.raw),
         values.text("etcd_version") or "?",
         etcd_from(root),
@@ -106,8 +105,8 @@ def read(tag: str, root: Path, values: Values, search_path: str) -> Release:
 def etcd_from(root: Path) -> tuple[str, ...]:
     """Return the minimum etcd versions that the Kubespray in `root` accepts. Raises KubesprayError and OSError."""
     index = source.of(root)
-    tasks = map(index.text, index.matching("roles/etcd/tasks/*.yml"))
-    return tuple(each for text in tasks for each in _ETCD_FROM.findall(text))
+    tasks = map(index.text, index.matching(File.ETCD_TASKS))
+    return tuple(each for text in tasks for each in re.findall(Search.ETCD_FROM, text))
 
 
 def changes(old: Release, new: Release, given: Mapping[str, Any], directory: Path) -> Changes:

@@ -18,6 +18,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from ...._kubespray.contract.declared import Tag
 from ...._text.words import some
 from ...context import RunContext
 from ...playbooks import (
@@ -204,7 +205,9 @@ def _new_etcd(request: Request) -> list[Phase]:
 def _install_etcd() -> Phase:
     variables = extra_vars(download_container=False, force_etcd_cert_refresh=True)
     return _phase(
-        "etcd", "Install etcd", [[KUBESPRAY, "--tags", f"{BASE},etcd", *variables, *_NEW_ETCD]]
+        "etcd",
+        "Install etcd",
+        [[KUBESPRAY, "--tags", f"{BASE},{Tag.ETCD}", *variables, *_NEW_ETCD]],
     )
 
 
@@ -227,7 +230,7 @@ def rebuild(request: Request) -> list[Phase]:
                 KUBESPRAY,
                 *limit(first),
                 "--tags",
-                f"{BASE},node,control-plane",
+                f"{BASE},{Tag.NODE},{Tag.CONTROL_PLANE}",
                 *NO_WAIT,
                 *_NEW_ETCD,
             ],

@@ -14,6 +14,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import reac
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions import catalog
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach import Reach, Roles
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import ROOT, needs_kubespray
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.contract.declared import Role
 
 FILES = {
     "playbooks/cluster.yml": """
@@ -178,7 +179,7 @@ def test_roles_that_are_run_by_tag_alone_read_no_facts_set_by_skipped_roles() ->
     for name, files in catalog.read(ROOT).setters.items():
         others = {file for file in files if not file.startswith(in_any_case)}
         for text in real()._texts:
-            alone = reach._is_below(text.role, {*reach._ALONE} - {reach._CONTROL_PLANE})
+            alone = reach._is_below(text.role, {*reach._ALONE} - {Role.CONTROL_PLANE})
             own = any(file.startswith(f"roles/{text.role}/") for file in files)
             # Skip names without an underscore: registered results such as "usr" match unrelated words.
             if alone and others and not own and "_" in name and name in text.words:

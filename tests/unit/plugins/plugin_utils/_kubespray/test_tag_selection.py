@@ -57,6 +57,13 @@ def test_more_tags_or_a_full_run_are_selected_if_a_task_depends_on_other_tasks(
     assert reach(tmp_path, changed).tags == tags
 
 
+@pytest.mark.parametrize(("again", "tags"), [("a", {"facts", "kubelet"}), ("b", None)])
+def test_untagged_fact_needs_no_full_run_if_a_tagged_task_sets_it_the_same_way(tmp_path, again, tags):
+    setters = f"[{{set_fact: {{a_fact: 1}}, when: a}}, {{set_fact: {{a_fact: 1}}, when: {again}, tags: facts}}]"
+    changed = {"roles/first/tasks/main.yml": setters, TEMPLATE: "{{ max_pods }} {{ a_fact }}"}
+    assert reach(tmp_path, changed).tags == tags
+
+
 def test_change_to_a_variable_read_through_hostvars_cannot_be_limited_to_one_host(tmp_path):
     assert reach(tmp_path, {}).per_host
     assert not reach(tmp_path, {TEMPLATE: "{{ hostvars[other]['max_pods'] }}"}).per_host
@@ -71,8 +78,8 @@ def real():
 @pytest.mark.parametrize(
     ("variable", "tags", "per_host"),
     [
-        ("kubelet_logfiles_max_nr", "download,kubelet", True),
-        ("system_memory_reserved", "download,kubelet", True),
+        ("kubelet_logfiles_max_nr", "download,facts,kubelet", True),
+        ("system_memory_reserved", "download,facts,kubelet", True),
         ("containerd_registries_mirrors", "container-engine,facts", True),
         ("loadbalancer_apiserver_keepalive_timeout", "haproxy,nginx", True),
         ("node_taints", "node-taint", True),

@@ -21,6 +21,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.bundle impo
     offline,
     wanted,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.contract.declared import (
+    ADDONS_WITH_IMAGES,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
     addons,
     checksums,
@@ -49,7 +52,7 @@ def test_every_kubespray_role_with_images_outside_the_downloads_list_is_known(re
         if set(addons.templates(path.parent)) - listed
     }
     others = {role for role in roles if not re.search("external_cloud_controller/|kube-ovn", role)}
-    assert others == set(addons.ROLES.values())
+    assert others == set(ADDONS_WITH_IMAGES.values())
 
 
 @needs_kubespray
@@ -78,7 +81,7 @@ def test_every_kubespray_role_with_images_outside_the_downloads_list_is_known(re
             ["/hcloud-cloud-controller-manager:"],
         ),
         (
-            dict.fromkeys(addons.ROLES, True),
+            dict.fromkeys(ADDONS_WITH_IMAGES, True),
             [
                 "docker.io/library/busybox:",
                 "/nfd/",
