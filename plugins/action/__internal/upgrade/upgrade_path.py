@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.contract import check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation import origin
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
     given,
@@ -62,6 +63,8 @@ class ActionModule(ControllerAction):
         made_by, *others = way.tags
         if not others:
             say(f"\nUPGRADE PATH: none. This cluster was deployed with Kubespray {made_by}.\n")
+            if untested := check.untested(collection.number_of(made_by)):
+                say(f"{untested}\n")
             return {"releases": []}
         with tempfile.TemporaryDirectory(prefix="k8n-kubespray-") as scratch:
             try:

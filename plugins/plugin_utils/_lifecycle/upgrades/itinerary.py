@@ -75,7 +75,7 @@ def lines(
     """
     first, last = found[0], found[-1]
     yield (
-        f"UPGRADE PATH: Kubespray {first.before.tag} to {last.after.tag}, {counted(len(found), 'step')}. Nothing was "
+        f"UPGRADE PATH: Kubespray {first.before.name} to {last.after.name}, {counted(len(found), 'step')}. Nothing was "
         "changed.\n"
     )
     rows = [("now", *_row(first.before, first.runs))]
@@ -91,7 +91,7 @@ def lines(
             "",
         )
     for number, step in enumerate(found, 1):
-        yield f"\n{number}. {step.before.tag} to {step.after.tag}"
+        yield f"\n{number}. {step.before.name} to {step.after.name}"
         for fix in map(Fix, _sentences(step)):
             begin, *rest = wrapped(fix.text, columns, "     ")
             yield from (f"   - {begin.lstrip()}", *rest)
@@ -103,11 +103,14 @@ def lines(
 
 def _row(release: Release, kubernetes: str) -> tuple[str, ...]:
     python = release.python or "none"
-    return release.tag, kubernetes, release.etcd, release.engine, release.ansible_core, python
+    name = f"{release.name} (untested)" if release.untested else release.name
+    return name, kubernetes, release.etcd, release.engine, release.ansible_core, python
 
 
 def _sentences(step: Step) -> Iterator[str]:
     old, new, changes = step.before, step.after, step.changes
+    if new.untested:
+        yield new.untested
     if new.trouble:
         yield new.trouble
     if new.kubernetes.missing:
@@ -146,7 +149,7 @@ def _sentences(step: Step) -> Iterator[str]:
 def _etcd(old: Release, new: Release) -> str:
     was, now = versions.minor(old.etcd), versions.minor(new.etcd)
     least = next((each for each in new.etcd_from if versions.minor(each) == was), "")
-    before = f" Every member must first run {least} or newer; {old.tag} installs {old.etcd}."
+    before = f" Every member must first run {least} or newer; {old.name} installs {old.etcd}."
     if versions.order(old.etcd) < versions.order(least):
         before += f" Set etcd_version: {least}, and run that release's upgrade_cluster again."
     return (

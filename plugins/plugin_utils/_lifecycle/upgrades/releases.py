@@ -18,6 +18,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
 from ..._kubespray import collection, variable_names, versions
+from ..._kubespray.contract import check
 from ..._kubespray.contract.declared import File, Role, Search
 from ..._kubespray.index import source
 from ..._kubespray.installation import pythons
@@ -37,7 +38,7 @@ class Release(NamedTuple):
 
     `engine` is the container engine and its version. `etcd_from` lists the minimum etcd versions for an upgrade.
     `python` is the local Python that can run the release; if there is none, it is "" and `trouble` has the reason and
-    the fix.
+    the fix. `untested` is the warning for a release that is newer than the supported ones, or "".
     """
 
     tag: str
@@ -51,6 +52,13 @@ class Release(NamedTuple):
     ansible_core: str
     python: str
     trouble: str
+    untested: str
+
+    @property
+    def name(self) -> str:
+        """The tag, or the branch with an abbreviated commit."""
+        name, commit = collection.pinned(self.tag)
+        return f"{name}@{commit[:9]}" if commit else name
 
 
 class Changes(NamedTuple):
@@ -99,7 +107,18 @@ def read(tag: str, root: Path, values: Values, search_path: str) -> Release:
         kubespray.window,
         python,
         trouble,
+        _untested(kubespray),
     )
+
+
+def _untested(kubespray: collection.Kubespray) -> str:
+    warning = check.untested(kubespray.version)
+    if warning and (items := check.missing(kubespray.path, "plan")):
+        warning += (
+            f" It lacks {check.lacking(items)}. So plan and apply refuse it, and this report may be incomplete: "
+            "update k8n.cluster before this step."
+        )
+    return warning
 
 
 def etcd_from(root: Path) -> tuple[str, ...]:

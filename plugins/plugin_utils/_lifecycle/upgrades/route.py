@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Choose the Kubespray releases that an upgrade passes through, from the tags of its repository."""
+"""Choose the Kubespray releases that an upgrade passes through, from those in its repository."""
 
 from __future__ import annotations
 
@@ -19,19 +19,20 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 from ..._checks.commands import playbook
 from ..._files.state.store import StateError
 from ..._inventory import deployed
-from ..._kubespray import collection
+from ..._kubespray import collection, versions
 from ..._kubespray.installation import origin, release
 from ..._kubespray.installation import proxy as _proxy
 from ..._text.words import MistakesError
 
 MADE_BY, WANTED = "k8n_upgrade_from", "kubespray_version"
-_RELEASE = re.compile(r"refs/tags/(v([0-9]+)\.([0-9]+)\.([0-9]+))")
+_RELEASE = re.compile(r"refs/tags/(v[0-9]+\.[0-9]+\.[0-9]+)")
 
 
 class Route(NamedTuple):
-    """The release tags from the deployed Kubespray release to the target one.
+    """The releases from the deployed Kubespray release to the target one.
 
-    `kubernetes` is the cluster's Kubernetes version, or "" if unknown.
+    `tags` has the kubespray_version of each: a tag, or NAME@COMMIT for a supported release without one. `kubernetes`
+    is the cluster's Kubernetes version, or "" if unknown.
     """
 
     source: str
@@ -65,7 +66,7 @@ def find(folder: Path, made_by: str, version: str, source: str, proxy: str) -> R
 def _made_by(
     folder: Path, given: str, current: Mapping[str, Any], mistakes: list[str]
 ) -> tuple[str, str]:
-    """Return the deployed Kubespray tag and Kubernetes version, or empty strings after adding to `mistakes`.
+    """Return the deployed Kubespray release and Kubernetes version, or empty strings after adding to `mistakes`.
 
     `current` is the controller role's record of the installed Kubespray.
     """
@@ -74,45 +75,49 @@ def _made_by(
     except StateError as exc:
         mistakes.append(str(exc))
         return "", ""
-    versions = record.versions if record else {}
-    found = (given or versions.get("kubespray", "")).removeprefix("v")
-    kind = "" if given or current.get("kubespray") != found else current["origin"]["kind"]
+    recorded = record.versions if record else {}
+    found = (collection.number_of(given) or given or recorded.get("kubespray", "")).removeprefix(
+        "v"
+    )
+    selected = collection.selecting(found)
+    installed = {} if given or current.get("kubespray") != found else current["origin"]
     if not found:
         mistakes.append(
             f"{folder / deployed.FILE} does not record which Kubespray release deployed this cluster. Adopt it, or "
             f"name the release with -e {MADE_BY}=TAG."
             + Fix("", [playbook("adopt", purpose="With that Kubespray release installed")])
         )
-    elif kind in ("path", "branch"):
+    elif installed.get("kind") in ("path", "branch") and installed[
+        "identity"
+    ] != collection.revision(selected):
         mistakes.append(
-            f"This cluster was deployed from {current['origin']['place']} ({current['origin']['version']}), not from "
+            f"This cluster was deployed from {installed['place']} ({installed['version']}), not from "
             "a Kubespray release, so an upgrade would drop any local changes. If there are none, add: -e "
-            f"{MADE_BY}=v{found}."
+            f"{MADE_BY}={selected}."
         )
     else:
         # If the user names a different Kubespray than deployed.json, as after a manual upgrade, the Kubernetes version
         # in that file is out of date too.
-        is_present = versions.get("kubespray", found) == found
-        return f"v{found}", versions.get("kubernetes", "") if is_present else ""
+        is_present = recorded.get("kubespray", found) == found
+        return selected, recorded.get("kubernetes", "") if is_present else ""
     return "", ""
 
 
 def between(
     refs: Mapping[str, str], source: str, made_by: str, wanted: str, mistakes: list[str]
 ) -> tuple[str, ...]:
-    """Return the release tags from `made_by` ("" if unknown) to `wanted` ("" for the newest).
+    """Return the releases from `made_by` ("" if unknown) to `wanted` ("" for the newest).
 
     Kubespray cannot skip a minor release, so the route includes the newest patch of each one in between. Errors are
     added to `mistakes`.
     """
-    found = (each.groups() for each in map(_RELEASE.fullmatch, refs) if each)
-    releases = {tuple(map(int, numbers)): tag for tag, *numbers in found}
-    order = {releases[version]: version for version in sorted(releases)}
+    order = _releases(refs)
     if not order:
         mistakes.append(f"k8n_kubespray_source: {source} has no release tags.")
         return ()
     newest = next(reversed(order))
-    goal, commit = collection.pinned(wanted or newest)
+    wanted = wanted or newest
+    goal, commit = (wanted, "") if wanted in order else collection.pinned(wanted)
     if made_by and made_by not in order:
         mistakes.append(
             f"This cluster was deployed with Kubespray {made_by}, which is not a release in {source}. Name the "
@@ -124,7 +129,8 @@ def between(
         )
         return ()
     try:
-        origin.compared(origin.of_refs(refs, goal, source), commit)
+        if commit:
+            origin.compared(origin.of_refs(refs, goal, source), commit)
     except origin.OriginError as exc:
         mistakes.append(str(exc))
     if made_by not in order or made_by == goal:
@@ -137,3 +143,18 @@ def between(
         )
     latest = {version[:2]: tag for tag, version in order.items()}
     return (made_by, *(tag for minor, tag in latest.items() if first[:2] < minor < last[:2]), goal)
+
+
+def _releases(refs: Mapping[str, str]) -> dict[str, tuple[int, ...]]:
+    """Map the kubespray_version of each release in a repository to its version, oldest first.
+
+    A supported commit counts as a release if the repository has its branch. It comes after a tag of the same version,
+    so that the route takes the tested one.
+    """
+    found = {each[1]: each[1] for each in map(_RELEASE.fullmatch, refs) if each}
+    for number, selected in collection.SUPPORTED.items():
+        name, commit = collection.pinned(selected)
+        if commit and f"refs/heads/{name}" in refs:
+            found[selected] = number
+    numbers = {selected: tuple(versions.order(text)[0]) for selected, text in found.items()}
+    return dict(sorted(numbers.items(), key=lambda each: each[1]))

@@ -14,6 +14,9 @@ from ansible_collections.k8n.cluster.plugins.action.__internal.upgrade.upgrade_p
     ActionModule,
 )
 from ansible_collections.k8n.cluster.plugins.modules.__internal.upgrade import upgrade_path
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.collection import (
+    DEFAULT_VERSION,
+)
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import REPOSITORY, needs_tags
 
@@ -69,6 +72,18 @@ def test_upgrade_path_from_kubespray_2_29_to_2_31_goes_through_2_30_and_lists_ch
         in plain
     )
     assert not (tmp_path / ".k8n").exists()
+
+
+@needs_tags
+def test_upgrade_path_from_2_31_prints_the_command_that_installs_the_default_release(
+    tmp_path: Path,
+) -> None:
+    status, said = run(
+        tmp_path, "-e", f"k8n_kubespray_source={REPOSITORY}", "-e", "k8n_upgrade_from=v2.31.0"
+    )
+    assert status == 0, said
+    assert f"k8n.cluster.controller -e k8n_dir=. -e kubespray_version={DEFAULT_VERSION} " in said
+    assert "v2.32.0" not in said
 
 
 def test_upgrade_path_reports_all_input_errors_together(tmp_path: Path) -> None:

@@ -146,6 +146,16 @@ stay installed and are no longer upgraded.
     )
 
 
+def test_release_after_the_supported_ones_is_untested_and_its_missing_items_are_named(
+    tmp_path: Path, folder: Path
+) -> None:
+    stops = [release(tmp_path, "v2.32.0", OLD, "weave"), release(tmp_path, "v2.99.0", NEW, "weave")]
+    report = text(stops, folder)
+    assert "1.   v2.99.0 (untested)  " in report
+    assert report.count("Kubespray 2.99.0 is untested: ") == report.count("is untested") == 1
+    assert "role bootstrap_os" in report
+
+
 def test_upgrade_path_report_applies_inventory_overrides_to_the_old_and_the_new_release(
     tmp_path: Path, folder: Path
 ) -> None:

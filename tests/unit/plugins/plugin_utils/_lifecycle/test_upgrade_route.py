@@ -144,6 +144,43 @@ def test_unknown_release_downgrade_and_moved_tag_are_refused(folder: Path) -> No
     assert moved.startswith(f"kubespray_version: the tag v2.11.0 of {SOURCE} points to commit 3333")
 
 
+DEFAULT = collection.DEFAULT_VERSION
+# The branch has moved on from the pinned commit.
+UPSTREAM = {f"refs/tags/v2.{minor}.0": "a" * 40 for minor in (30, 31, 32)} | {
+    f"refs/heads/{collection.pinned(DEFAULT)[0]}": "b" * 40
+}
+
+
+@pytest.mark.parametrize(
+    ("more", "made_by", "wanted", "tags"),
+    [
+        ("", "v2.30.0", "", ("v2.30.0", "v2.31.0", DEFAULT)),
+        ("", "v2.31.0", DEFAULT, ("v2.31.0", DEFAULT)),
+        ("", "v2.31.0", "v2.32.0", ("v2.31.0", "v2.32.0")),
+        ("", "v2.32.0", "", ("v2.32.0", DEFAULT)),
+        ("", "2.32.1", "", (DEFAULT,)),
+        ("", DEFAULT, "", (DEFAULT,)),
+        ("v2.32.1", "v2.31.0", "", ("v2.31.0", DEFAULT)),
+        ("v2.33.0", "v2.31.0", "", ("v2.31.0", DEFAULT, "v2.33.0")),
+    ],
+)
+def test_supported_commit_counts_as_a_release(folder, monkeypatch, more, made_by, wanted, tags):
+    monkeypatch.setattr(origin, "remote_refs", lambda *_: {**UPSTREAM, f"refs/tags/{more}": "c"})
+    assert find(folder, made_by, wanted).tags == tags
+
+
+def test_only_the_supported_commit_of_a_branch_is_a_release(folder, monkeypatch):
+    monkeypatch.setattr(origin, "remote_refs", lambda *_: UPSTREAM)
+    installed(folder, "branch", SOURCE)
+    record = folder / ".k8n/controller/r/release.json"
+    for path in (record, folder / deployed.FILE):
+        path.write_text(path.read_text().replace("2.9.0", "2.32.1"))
+    (refusal,) = mistakes(folder)
+    assert refusal.endswith(f"-e k8n_upgrade_from={DEFAULT}.")
+    record.write_text(record.read_text().replace('"0"', f'"{collection.revision(DEFAULT)}"'))
+    assert find(folder).tags == (DEFAULT,)
+
+
 def test_unreachable_repository_or_one_without_releases_is_an_error(
     folder: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
