@@ -140,9 +140,10 @@ class Selection:
 
 
 def _repeats(task: Task, earlier: Task, name: str) -> bool:
-    """Return whether `task` sets the fact to the same value under the same condition, so that it alone is enough."""
+    """Return whether `task` is the same task, or sets the fact the same way and also runs with the tag facts."""
     now, before = (
-        (each.entry["set_fact"].get(name), each.entry.get("when")) if "set_fact" in each.entry else each.source
-        for each in (task, earlier)
+        (each.entry.get("set_fact", {}).get(name), each.entry.get("when")) for each in (task, earlier)
     )
-    return bool(now == before)
+    return task.source == earlier.source or (
+        now[0] is not None and now == before and task.runs_with({FACTS})
+    )

@@ -33,7 +33,10 @@ FILES = {
     "  assert: {that: 1 / 0 > 1}\n  when: not ignore_assert_errors\n",
 }
 STARTED = {"debug": {"msg": "STARTED"}}
-LOSE_N2 = [{"command": "touch {{ inventory_dir }}/ssh.down", "delegate_to": "localhost"}, {"raw": "true"}]
+LOSE_N2 = [
+    {"command": "touch {{ inventory_dir }}/ssh.down", "delegate_to": "localhost"},
+    {"raw": "true"},
+]
 
 
 def run(folder, tasks, *arguments, play=(), files=()):

@@ -234,7 +234,9 @@ def test_newer_installed_kubespray_plans_an_upgrade(directory: Path) -> None:
     refuses = "when: etcd_current_version is version('3.6.99', '<')\n"
     (kubespray / "roles/etcd/tasks/clean.yml").write_text(refuses)
     (kubespray / "playbooks").mkdir()
-    (kubespray / "playbooks/upgrade_cluster.yml").write_text("- roles: [{role: a, tags: pre-upgrade}]")
+    (kubespray / "playbooks/upgrade_cluster.yml").write_text(
+        "- roles: [{role: a, tags: pre-upgrade}]"
+    )
     given: dict[str, Any] = {
         "settings": {
             "kubespray": {"version": "2.32.0", "path": str(kubespray)},

@@ -30,7 +30,7 @@ def test_every_literal_of_kubespray_is_declared(literals):
     found = set(literals.in_collection(CHECKOUT))
     assert {kind for kind, _name, _file in found} >= {"variable", "tag", "role", "file"}
     undeclared = sorted(each for each in found if each[:2] not in DECLARED)
-    assert undeclared == [], "Declare these in plugins/plugin_utils/_kubespray/contract."
+    assert not undeclared, f"Declare these in _kubespray/contract: {undeclared}"
 
 
 @pytest.mark.parametrize(

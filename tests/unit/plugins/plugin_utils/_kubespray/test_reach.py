@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import reach
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions import catalog
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.contract.declared import Role
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach import Reach, Roles
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import ROOT, needs_kubespray
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.contract.declared import Role
 
 FILES = {
     "playbooks/cluster.yml": """
