@@ -142,7 +142,8 @@ class Selection:
 def _repeats(task: Task, earlier: Task, name: str) -> bool:
     """Return whether `task` is the same task, or sets the fact the same way and also runs with the tag facts."""
     now, before = (
-        (each.entry.get("set_fact", {}).get(name), each.entry.get("when")) for each in (task, earlier)
+        (each.entry.get("set_fact", {}).get(name), each.entry.get("when"))
+        for each in (task, earlier)
     )
     return task.source == earlier.source or (
         now[0] is not None and now == before and task.runs_with({FACTS})

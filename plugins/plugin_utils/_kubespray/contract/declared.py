@@ -157,6 +157,7 @@ class File:
 class Playbook:
     CLUSTER = _playbook("cluster", Use.SETTINGS)
     FACTS = _playbook("facts", Use.RESTORE)
+    RECOVER = _playbook("recover_control_plane")
     REMOVE_NODE = _playbook("remove_node")
     RESET = _playbook("reset")
     SCALE = _playbook("scale")

@@ -39,7 +39,7 @@ _DEFAULTS = """
     cert_manager_enabled cert_manager_namespace cilium_agent_health_port cilium_auto_direct_node_routes
     cilium_cli_version cilium_cluster_name cilium_deploy_additionally cilium_enable_hubble cilium_encryption_enabled
     cilium_encryption_type cilium_envoy_image_repo cilium_envoy_image_tag cilium_hubble_envoy_image_repo
-    cilium_hubble_envoy_image_tag cilium_identity_allocation_mode cilium_install_extra_flags
+    cilium_hubble_envoy_image_tag cilium_identity_allocation_mode cilium_install_extra_flags cilium_ipam_mode
     cilium_kube_proxy_replacement cilium_mtu cilium_operator_image_repo cilium_operator_image_tag cilium_tunnel_mode
     cilium_version cinder_csi_enabled cloud_provider cluster_name cni_bin_owner container_manager containerd_bin_dir
     containerd_cfg_dir containerd_default_runtime containerd_enable_selinux containerd_extra_args
@@ -61,28 +61,29 @@ _DEFAULTS = """
     k8s_image_pull_policy kata_containers_enabled kube_api_anonymous_auth
     kube_apiserver_admission_control_config_file kube_apiserver_bind_address kube_apiserver_global_endpoint
     kube_apiserver_node_port_range kube_apiserver_port kube_apiserver_use_authentication_config_file
-    kube_apiserver_use_authorization_config_file kube_cert_dir kube_config_dir kube_encrypt_secret_data
-    kube_encrypt_token kube_encryption_algorithm kube_external_ca_mode kube_manifest_dir kube_network_node_prefix
-    kube_network_plugin kube_network_plugin_multus kube_node_addresses kube_oidc_auth kube_override_hostname
-    kube_ovn_node_switch_cidr kube_ovn_tunnel_type kube_owner kube_pod_security_use_default kube_pods_subnet
-    kube_pods_subnet_ipv6 kube_proxy_deployed kube_proxy_healthz_bind_address kube_proxy_masquerade_all
-    kube_proxy_masquerade_bit kube_proxy_metrics_bind_address kube_proxy_min_sync_period kube_proxy_mode
-    kube_proxy_nodeport_addresses kube_proxy_scheduler kube_proxy_strict_arp kube_proxy_sync_period
-    kube_proxy_tcp_fin_timeout kube_proxy_tcp_timeout kube_proxy_udp_timeout kube_read_only_port kube_resolv_conf
-    kube_router_enable_metrics kube_router_metrics_path kube_router_metrics_port kube_router_peer_router_asns
-    kube_router_peer_router_ips kube_router_run_router kube_router_run_service_proxy kube_service_addresses
-    kube_service_addresses_ipv6 kube_token_auth kube_version kube_vip_address kube_vip_arp_enabled
-    kube_vip_bgp_enabled kube_vip_bgp_peeraddress kube_vip_bgp_sourceif kube_vip_bgppeers
-    kube_vip_controlplane_enabled kube_vip_enabled kube_vip_interface kube_vip_lb_enable kube_vip_leasename
-    kube_vip_services_enabled kube_vip_services_interface kube_webhook_authorization kube_webhook_token_auth
-    kubeadm_image_repo kubeadm_init_phases_skip kubeadm_patches_dir kubelet_csr_approver_enabled
-    kubelet_csr_approver_repository_url kubelet_enforce_node_allocatable kubelet_fail_cgroup_v1 kubelet_fail_swap_on
-    kubelet_flexvolumes_plugins_dir kubelet_healthz_port kubelet_rotate_server_certificates kubelet_secure_addresses
-    kubelet_shutdown_grace_period kubelet_shutdown_grace_period_critical_pods kubelet_systemd_hardening
-    loadbalancer_apiserver_localhost loadbalancer_apiserver_type local_path_provisioner_claim_root
-    local_path_provisioner_enabled local_path_provisioner_namespace local_path_provisioner_storage_class
-    local_release_dir local_volume_provisioner_enabled local_volume_provisioner_namespace macvlan_interface
-    manual_dns_server metallb_enabled metallb_memberlist_port metallb_port metallb_speaker_enabled
+    kube_apiserver_use_authorization_config_file kube_cert_dir kube_config_dir
+    kube_controller_manager_allocate_node_cidrs kube_encrypt_secret_data kube_encrypt_token
+    kube_encryption_algorithm kube_external_ca_mode kube_manifest_dir kube_network_node_prefix kube_network_plugin
+    kube_network_plugin_multus kube_node_addresses kube_oidc_auth kube_override_hostname kube_ovn_node_switch_cidr
+    kube_ovn_tunnel_type kube_owner kube_pod_security_use_default kube_pods_subnet kube_pods_subnet_ipv6
+    kube_proxy_deployed kube_proxy_healthz_bind_address kube_proxy_masquerade_all kube_proxy_masquerade_bit
+    kube_proxy_metrics_bind_address kube_proxy_min_sync_period kube_proxy_mode kube_proxy_nodeport_addresses
+    kube_proxy_scheduler kube_proxy_strict_arp kube_proxy_sync_period kube_proxy_tcp_fin_timeout
+    kube_proxy_tcp_timeout kube_proxy_udp_timeout kube_read_only_port kube_resolv_conf kube_router_enable_metrics
+    kube_router_metrics_path kube_router_metrics_port kube_router_peer_router_asns kube_router_peer_router_ips
+    kube_router_run_router kube_router_run_service_proxy kube_service_addresses kube_service_addresses_ipv6
+    kube_token_auth kube_version kube_vip_address kube_vip_arp_enabled kube_vip_bgp_enabled kube_vip_bgp_peeraddress
+    kube_vip_bgp_sourceif kube_vip_bgppeers kube_vip_controlplane_enabled kube_vip_enabled kube_vip_interface
+    kube_vip_lb_enable kube_vip_leasename kube_vip_metrics_enabled kube_vip_metrics_port kube_vip_services_enabled
+    kube_vip_services_interface kube_webhook_authorization kube_webhook_token_auth kubeadm_image_repo
+    kubeadm_init_phases_skip kubeadm_patches_dir kubelet_csr_approver_enabled kubelet_csr_approver_repository_url
+    kubelet_enforce_node_allocatable kubelet_fail_cgroup_v1 kubelet_fail_swap_on kubelet_flexvolumes_plugins_dir
+    kubelet_healthz_port kubelet_rotate_server_certificates kubelet_secure_addresses kubelet_shutdown_grace_period
+    kubelet_shutdown_grace_period_critical_pods kubelet_systemd_hardening loadbalancer_apiserver_localhost
+    loadbalancer_apiserver_type local_path_provisioner_claim_root local_path_provisioner_enabled
+    local_path_provisioner_namespace local_path_provisioner_storage_class local_release_dir
+    local_volume_provisioner_enabled local_volume_provisioner_namespace local_volume_provisioner_storage_classes
+    macvlan_interface manual_dns_server metallb_enabled metallb_memberlist_port metallb_port metallb_speaker_enabled
     metrics_server_container_port metrics_server_enabled metrics_server_host_network
     metrics_server_kubelet_insecure_tls minimal_master_memory_mb minimal_node_memory_mb
     node_feature_discovery_enabled nodelocaldns_health_port nodelocaldns_ip nodelocaldns_prometheus_port
@@ -121,7 +122,10 @@ _SINCE = {
     "control_plane_node_become_ready_tries": "2.30.0",
     "kube_apiserver_authentication_config_jwt": "2.31.0",
     "kube_apiserver_use_authentication_config_file": "2.31.0",
+    "kube_controller_manager_allocate_node_cidrs": "2.32.0",
     "kube_vip_bgp_sourceif": "2.31.0",
+    "kube_vip_metrics_enabled": "2.32.0",
+    "kube_vip_metrics_port": "2.32.0",
     "kubelet_fail_cgroup_v1": "2.31.0",
 }
 # The first release that no longer has the variable.

@@ -61,7 +61,7 @@ def test_more_tags_or_a_full_run_are_selected_if_a_task_depends_on_other_tasks(
 def test_untagged_fact_needs_no_full_run_if_a_tagged_task_sets_it_the_same_way(
     tmp_path, again, tags
 ):
-    setters = f"[{{set_fact: {{a_fact: 1}}, when: a}}, {{set_fact: {{a_fact: 1}}, when: {again}, tags: facts}}]"
+    setters = f"[{{set_fact: {{a_fact: 1}}, when: a}},\n{{set_fact: {{a_fact: 1}}, when: {again}, tags: facts}}]"
     changed = {"roles/first/tasks/main.yml": setters, TEMPLATE: "{{ max_pods }} {{ a_fact }}"}
     assert reach(tmp_path, changed).tags == tags
 
