@@ -37,12 +37,11 @@ def provide(folder, probed, addresses):
         members[host] |= {"main_ip": ip, "main_ips": [ip], "main_access_ips": [ip]}
     inventory = {"etcd": {"hosts": members}, "kube_node": {"hosts": {"c": {}}}}
     (folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
-    # Provide a dummy ansible.utils.ipaddr filter. Kubespray's template needs it to exist, but calls it only if
-    # etcd_access_address is set.
-    filters = folder / "collections/ansible_collections/ansible/utils/plugins/filter"
-    filters.mkdir(parents=True)
-    (filters / "ipaddr.py").write_text(
-        "class FilterModule:\n    def filters(self):\n        return {'ipaddr': bool}\n"
+    # A mock of the test ansible.utils.ip_address, which Kubespray's template uses. Unit tests lack that collection.
+    tests = folder / "collections/ansible_collections/ansible/utils/plugins/test"
+    tests.mkdir(parents=True)
+    (tests / "ip_address.py").write_text(
+        "class TestModule:\n    def tests(self):\n        return {'ip_address': lambda text: text[0] in '1:'}\n"
     )
     given = {
         "__k8n_outside": {"results": [probed]},

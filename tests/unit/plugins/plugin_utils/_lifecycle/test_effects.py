@@ -110,7 +110,6 @@ def test_addons_that_hold_data_or_serve_pods_are_never_deleted(name):
     ("name", "value", "stays"),
     [
         ("containerd_registry_auth", [{"registry": "a", "password": "b"}], True),
-        ("eviction_hard_control_plane", {"memory.available": "1Gi"}, True),
         ("flannel_backend_type", "host-gw", False),
     ],
 )

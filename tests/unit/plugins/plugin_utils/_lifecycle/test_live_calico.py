@@ -65,13 +65,12 @@ def test_other_pools_and_disabled_assertions_are_ignored():
     assert not find({"blockSize": 24}, ignore_assert_errors=True).refusals
 
 
-def test_ipv6_pool_is_a_warning_because_kubespray_skips_that_assertion():
+def test_ipv6_pool_that_differs_is_refused():
     pool = {"blockSize": 122, "cidr": "fd00::/112", "vxlanMode": "Never"}
     given = {"ipv6_stack": True, "calico_pool_cidr_ipv6": "fd00::/112"}
     found = find(pool, name="default-pool-ipv6", **given)
-    assert not found.refusals
-    (line,) = found.lines
-    assert line.endswith("Set calico_vxlan_mode_ipv6: Never.")
+    ((_message, fix),) = found.refusals
+    assert fix == "Set calico_vxlan_mode_ipv6: Never."
 
 
 def test_calico_that_is_too_old_is_refused():

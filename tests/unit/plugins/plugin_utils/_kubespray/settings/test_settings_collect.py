@@ -23,9 +23,11 @@ from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import NAME, ROOT, needs_kubespray
 from packaging.specifiers import SpecifierSet
 
-# The other Kubespray releases on this machine, which `nox -s gates` installs.
-OTHERS = sorted(Path.home().glob(f".ansible/kubespray/*/{NAME}"))
-INSTALLED = {**{path.parents[2].name: path for path in OTHERS}, "installed": ROOT}
+# The other supported Kubespray releases on this machine, which `nox -s gates` uses.
+OTHERS = {
+    tag: Path.home() / ".ansible/kubespray" / tag / NAME for tag in collection.SUPPORTED.values()
+}
+INSTALLED = {**{tag: path for tag, path in OTHERS.items() if path.is_dir()}, "installed": ROOT}
 
 
 def read(root: Path, hostvars: Any = (), groups: Any = (), **inventory: Any) -> dict[str, Any]:
@@ -121,7 +123,7 @@ def test_inventory_overrides_the_settings_of_a_real_kubespray() -> None:
     assert found["kubeadm"]["ignored"] == []
     assert found["kubeadm"]["cert_dir"] == "/etc/kubernetes/ssl"
     assert found["etcd"] == {
-        "deployment": "kubeadm", "version": "3.6.10", "heartbeat_ms": 500, "election_ms": 5000
+        "deployment": "kubeadm", "version": "3.6.15", "heartbeat_ms": 500, "election_ms": 5000
     }  # fmt: skip
     assert found["memory"]["control_plane_mb"] == 4096
     assert found["selinux_state"] == "permissive"

@@ -703,3 +703,15 @@ def test_variables_derived_from_ansible_architecture_are_evaluated_per_architect
     for machine in ("x86_64", "aarch64"):
         assert given.on(machine).resolved().raw("image_arch") == f"linux-{machine}"
     assert given.resolved().raw("kube_version") == "{{ missing }}"
+
+
+@pytest.mark.parametrize(
+    ("enabled", "wanted"), [(True, {(2112, "kube_control_plane"): None}), (False, {})]
+)
+def test_metrics_port_of_kube_vip_is_listed_if_enabled(
+    values: Make, enabled: bool, wanted: Any
+) -> None:
+    found = values(
+        kube_vip_enabled=True, kube_vip_metrics_enabled=enabled, kube_vip_metrics_port=2112
+    )
+    assert listening(ports.read(NO_TASKS, found, found), process=["kube-vip"]) == wanted
