@@ -6,16 +6,24 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
+import sys
+from types import SimpleNamespace
 
 import pytest
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
+from ansible.release import __version__ as CORE
 from ansible.vars.manager import VariableManager
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, faults
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
     KubesprayVariables,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.planning import proposal
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.add import Add
+from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import REPOSITORY, needs_tags
 
 TABLE = faults.table()
@@ -126,3 +134,82 @@ def test_recovery_that_would_delete_etcds_data_is_refused(etcd, count, releases,
     root = releases["2.32.1"]
     inventory = inventory_of(root, tmp_path, {"etcd_version": etcd}, "[broken_etcd]\nc\n")
     assert len(faults.met(root, ["recover_control_plane"], *inventory).refusals) == count
+
+
+def planned(root, folder, settings, *playbooks):
+    groups, values_of = inventory_of(root, folder, settings, "[broken_etcd]\nc\n")
+    view = SimpleNamespace(root=root, groups=groups, variables=SimpleNamespace(of_host=values_of))
+    steps = tuple(Add(("b",), name) for name in playbooks)
+    return proposal._with_faults(model.Plan(steps, (), "", ""), view)
+
+
+@needs_tags
+def test_plan_states_a_fault_once_at_the_first_step_that_meets_it(releases, tmp_path):
+    settings = {"remove_anonymous_access": True}
+    made = planned(releases["2.32.1"], tmp_path, settings, "scale", "cluster", "cluster")
+    assert [len(step.effects) for step in made.steps] == [0, 1, 0]
+    assert "remove_anonymous_access" in made.steps[1].effects[0]
+
+
+@needs_tags
+def test_plan_is_refused_if_any_step_meets_a_refusal(releases, tmp_path):
+    made = planned(releases["2.32.1"], tmp_path, {}, "scale", "recover_control_plane")
+    ((fault, way),) = made.refused
+    assert not made.steps and "9536a9439" in fault and "k8n.cluster.verify" in way
+
+
+CERTIFICATES = ["ca.pem"] + [
+    f"{kind}-a{end}.pem" for kind in ("admin", "member", "node") for end in ("", "-key")
+]
+RESOLVER = {
+    "resolvconffile": "{{ playbook_dir }}/resolv.conf", "base": None, "head": None, "dns_domain": "k",
+    "default_searchdomains": [], "searchdomains": [], "nameserverentries": ["192.0.2.2"], "ndots": 2,
+    "dns_timeout": 2, "dns_attempts": 2, "resolvconf_stat": {"stat": {"islnk": True}},
+    "ansible_facts": {"os_family": "Debian"},
+}  # fmt: skip
+ETCD = {
+    "etcd_cert_dir": "{{ playbook_dir }}", "force_etcd_cert_refresh": False, "kube_network_plugin": "flannel",
+    "cert_files": {},
+}  # fmt: skip
+
+
+@needs_tags
+@pytest.mark.skipif(
+    not CORE.startswith("2.19."), reason="Kubespray v2.32.0 needs ansible-core 2.19."
+)
+@pytest.mark.parametrize(
+    ("name", "variables", "files", "expected"),
+    [
+        ("resolvconf_empty_path", RESOLVER, [], "'192.0.2.1' not in lookup('file', resolvconffile)"),
+        ("etcd_certificates_reissued", ETCD, CERTIFICATES, "not gen_certs"),
+        ("etcd_certificates_reissued", ETCD, CERTIFICATES[:-1], None),
+    ],
+)  # fmt: skip
+def test_workaround_of_a_real_task(name, variables, files, expected, releases, tmp_path):
+    """Run Kubespray's tasks without and with the workaround. None means that a certificate is really missing."""
+    (fault,) = (each for each in TABLE if each.id == name)
+    for file in files:
+        (tmp_path / file).touch()
+    (tmp_path / "resolv.conf").write_text("nameserver 192.0.2.1\n")
+    tasks = [
+        {"include_tasks": str(releases["2.32.0"] / fault.signature.file)},
+        {"assert": {"that": expected or "gen_certs"}},
+    ]
+    handler = {"name": "Preinstall | propagate resolvconf to k8s components", "debug": {}}
+    play = {"hosts": "a", "gather_facts": False, "vars": variables, "tasks": tasks, "handlers": [handler]}  # fmt: skip
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
+    local = f"ansible_connection=local ansible_python_interpreter={sys.executable}"
+    (tmp_path / "hosts").write_text(
+        f"[etcd]\na {local}\n[kube_control_plane]\na\n[k8s_cluster]\na\n"
+    )
+    condition = "not lookup('k8n.cluster.__internal.skipped', skip)"
+
+    def passes(skip):
+        site = {"import_playbook": "play.yml", "when": condition, "vars": {"skip": skip}}
+        (tmp_path / "site.yml").write_text(json.dumps([site]))
+        done = isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts", "site.yml")
+        print(done.stdout)
+        return done.returncode == 0
+
+    assert passes({}) == (expected is None)
+    assert passes(fault.skip)
