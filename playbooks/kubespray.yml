@@ -431,7 +431,6 @@
 - name: Run Kubespray
   ansible.builtin.import_playbook: >-
     {{ 'parts/kubespray_if_selected.yml' if not lookup('k8n.cluster.__internal.selected', import_tags=false)
-       else 'parts/kubespray_reset.yml' if k8n_playbook | default('cluster') in ['remove_node', 'reset']
        else lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster')) }}
   when: __k8n_skip | length == 0 or not lookup('k8n.cluster.__internal.skipped', __k8n_skip)
   vars:

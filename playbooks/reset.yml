@@ -48,9 +48,6 @@
   ansible.builtin.import_playbook: "{{ lookup('k8n.cluster.kubespray_playbook', 'reset') }}"
   when:
     - __k8n_reset.confirmed | default(false) is truthy
-    # Skip Kubespray's network_plugin/cni role. The reset of Flannel and kube-router runs it, and it would reinstall the
-    # CNI plugins from a download that may be gone after a reboot.
-    - ansible_role_name | default('') is not search('network_plugin/cni$')
     - __k8n_skip | length == 0 or not lookup('k8n.cluster.__internal.skipped', __k8n_skip)
   vars:
     __k8n_skip: {}

@@ -30,9 +30,7 @@
       run_once: true
 
 - name: Run Kubespray
-  ansible.builtin.import_playbook: >-
-    {{ 'kubespray_reset.yml' if k8n_playbook | default('cluster') in ['remove_node', 'reset']
-       else lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster')) }}
+  ansible.builtin.import_playbook: "{{ lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster')) }}"
   when: __k8n_selected
   vars:
     # The value if --start-at-task or --skip-tags skips the plays above. It outranks any fact of this name.

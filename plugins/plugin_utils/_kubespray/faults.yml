@@ -126,6 +126,19 @@ reset_enters_cgroups:
   skip:
     Reset | delete some files and directories: item is defined and item == '/run/calico'
 
+reset_installs_cni_plugins:
+  fault: The reset of Flannel and kube-router installs the CNI plugins again, from a download that may be gone.
+  releases: [2.30.0, 2.31.0]
+  fix: 70cb04d9d
+  signature:
+    file: roles/network_plugin/flannel/meta/main.yml
+    has: network_plugin/cni
+  playbooks: [remove_node, reset]
+  when: kube_network_plugin in ['flannel', 'kube-router']
+  skip:
+    CNI | make sure /opt/cni/bin exists: "true"
+    CNI | Copy cni plugins: "true"
+
 crio_reset_undefined_repository:
   fault: The reset of CRI-O fails on Debian and Ubuntu, because it reads variables that no longer exist.
   releases: [2.30.0, 2.31.0, 2.32.0, 2.32.1]

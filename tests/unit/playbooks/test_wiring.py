@@ -345,8 +345,7 @@ def test_reset_does_nothing_until_confirmed_with_the_cluster_name() -> None:
     assert ask["tasks"][-1]["any_errors_fatal"] is True
     assert snapshot["when"] == confirmed.replace("confirmed", "snapshot")
     assert audit["vars"] == {"_k8n_audited": "reset"}
-    skips = (entries("parts/kubespray_reset")[0]["when"], entries("kubespray")[-4]["when"])
-    assert reset["when"] == [confirmed, *skips]
+    assert reset["when"] == [confirmed, entries("kubespray")[-4]["when"]]
     assert dns["tasks"][0]["when"] == confirmed
     assert reset["vars"]["reset_confirmation"] is True
     # The state file is deleted only if all hosts were reached. Otherwise it is kept, because it still describes the

@@ -90,7 +90,7 @@ class ActionModule(ControllerAction):
         )
         if not is_routine:
             say("\n" + shown + "\n")
-        # An operation runs Kubespray many times. Of those runs, only deploy, which has run preflight, shows the notices.
+        # An operation runs Kubespray many times. Only its deploy, which has run preflight, shows the notices.
         is_repeated = STEP in os.environ and told is None
         for notice in () if is_repeated else faults.get("notices", ()):
             say(textwrap.fill(f"NOTE: {notice}", columns(), break_on_hyphens=False) + "\n")
