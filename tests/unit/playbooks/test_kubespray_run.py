@@ -18,6 +18,8 @@ from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 KUBESPRAY = "collections/ansible_collections/kubernetes_sigs/kubespray"
 SSH = """#!/bin/sh
 case " $* " in *" n2 "*) [ -e "$0.down" ] && exit 255 ;; esac
+# Read a pipelined module. If the pipe closed first, Ansible would call the host unreachable.
+case $* in *python3*) cat > /dev/null ;; esac
 echo inspected
 """
 FILES = {
