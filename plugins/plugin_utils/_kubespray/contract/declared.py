@@ -135,7 +135,7 @@ class File:
     """Glob patterns below Kubespray's root."""
 
     ANSIBLE_VERSION = _file("playbooks/ansible_version.yml")
-    AMAZON_TASKS = _file("roles/bootstrap[-_]os/tasks/amzn.yml")
+    AMAZON_TASKS = _file("roles/bootstrap*os/tasks/amzn.yml")
     CALICO_CHECKS = _file(f"roles/{Role.PLUGINS}/calico/tasks/check.yml", Use.PLAN)
     CERT_MANAGER_TASKS = _file(
         f"roles/{Role.ADDONS}/ingress_controller/cert_manager/tasks/main.yml", Use.GUARDS
