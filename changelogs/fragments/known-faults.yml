@@ -1,8 +1,8 @@
 ---
 minor_changes:
-  - Every playbook that runs Kubespray recognizes the known faults of the installed release in its source, and avoids them
-    where it can. With v2.32.0, hosts with a plain ``/etc/resolv.conf``, dual-stack clusters and etcd upgrades work, and
-    etcd's certificates are not reissued in every wave. ``audit`` and ``plan`` state the faults that remain.
+  - Every playbook that runs Kubespray recognizes the known faults of the installed release in its source, and avoids
+    them where it can. With v2.32.0, these include the failures with a plain ``/etc/resolv.conf``, with IPv6 and in an
+    etcd upgrade, and the reissue of etcd's certificates in every wave. ``audit`` and ``plan`` state those that remain.
 breaking_changes:
   - kubespray - ``k8n_playbook=recover_control_plane`` is refused if ``broken_etcd`` has hosts and etcd is 3.6 or later,
     because Kubespray can delete the surviving member's data and then fail. Run ``k8n.cluster.verify`` and follow its
