@@ -27,6 +27,11 @@ _CONFIG = "/etc/kubernetes"
 _BIN = "/usr/local/bin"
 # kubeadm init creates this ConfigMap near its end. No node can join without it.
 _CLUSTER_INFO = "/api/v1/namespaces/kube-public/configmaps/cluster-info"
+# Kubespray writes the first file before it joins a control plane host, and the second when its role has finished.
+_JOIN_CONFIG, _ROLE_FINISHED = "kubeadm-controlplane.yaml", "k8s-certs-renew.sh"
+_NODE_NAME = re.compile(r"^nodeRegistration:\n +name: ([a-z0-9.-]+)$", re.MULTILINE)
+# kubeadm join sets this label last.
+_LABEL = '"node-role.kubernetes.io/control-plane"'
 _COMMAND_SECONDS = 4.0
 _VERSION = re.compile(r"[0-9]+\.[0-9]+\.[0-9]+")
 # How long to wait for a running kubeadm process to exit. kubeadm keeps running after Ansible is interrupted, and an
@@ -76,7 +81,8 @@ def state(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
     "ran" is true if Kubespray considers kubeadm to have run. "joined" and "joining" are true if the kubelet has its
     kubeconfig or its bootstrap kubeconfig, and "ca" if the CA certificate exists. "networks" lists the CNI
     configuration files. "without_network" is true if kubeadm has run and there is none. In that case "initialized" is
-    whether kubeadm init completed, or None if unknown.
+    whether kubeadm init completed, or None if unknown. "half_joined", present only if true, means that the join of a
+    control plane host stopped after it had configured the kubelet.
 
     For "control_plane", see control_plane.py. "versions" has the versions of a control plane host's kubelet and a
     member's etcd, None if unknown. "timeouts", present only after a timeout, names the command under "initialized" or
@@ -94,6 +100,7 @@ def state(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
         joins = found["joining"] and not found["joined"] and _runs("kubelet", root)
         if not (at_work or joins) or time.monotonic() > deadline:
             optional = {
+                "half_joined": found["ran"] and _is_half_joined(wants, root, found["joined"]),
                 "timeouts": timeouts,
                 "storage": storage_settings.collect(wants, root),
                 "unused_etcd_peers": storage_settings.unused_etcd_peers(wants, root),
@@ -156,12 +163,27 @@ def _versions(
     return found
 
 
-def _initialized(programs: Path, admin: Path, timeouts: dict[str, str]) -> bool | None:
-    kubectl = str(programs / "kubectl")
+def _get(programs: Path, admin: Path, path: str) -> Mapping[str, Any]:
     # Clear the environment to bypass proxies. With --raw, kubectl writes no cache.
     argv = ["/usr/bin/env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin"]
-    argv += [kubectl, f"--kubeconfig={admin}", "get", "--raw", _CLUSTER_INFO]
-    done = run_read_only({"kind": "command", "argv": argv}, _COMMAND_SECONDS)
+    argv += [str(programs / "kubectl"), f"--kubeconfig={admin}", "get", "--raw", path]
+    return run_read_only({"kind": "command", "argv": argv}, _COMMAND_SECONDS)
+
+
+def _is_half_joined(wants: Mapping[str, Any], root: Path, has_kubeconfig: bool) -> bool:
+    folder = root / str(wants.get("kube_config_dir") or _CONFIG).lstrip("/")
+    programs = _programs(wants, root)
+    node = _NODE_NAME.search(text(folder / _JOIN_CONFIG) or "")
+    if not node or there(programs / _ROLE_FINISHED):
+        return False
+    if not has_kubeconfig:
+        return True
+    done = _get(programs, folder / "admin.conf", f"/api/v1/nodes/{node[1]}")
+    return _LABEL not in done["stdout"] if done["rc"] == 0 else "(NotFound)" in done["stderr"]
+
+
+def _initialized(programs: Path, admin: Path, timeouts: dict[str, str]) -> bool | None:
+    done = _get(programs, admin, _CLUSTER_INFO)
     if timed_out(done):
         timeouts["initialized"] = str(CommandTimeoutError("kubectl get", _COMMAND_SECONDS))
     if done["rc"] == 0:

@@ -102,6 +102,10 @@ control_plane:
     runtime:
       description: The socket of the container runtime.
       type: str
+half_joined:
+  description: Whether the join of a control plane host stopped after it had configured the kubelet.
+  returned: if true
+  type: bool
 api_server:
   description: The API server settings that affect stored data and access. V(null) if the host has no API server.
   returned: success

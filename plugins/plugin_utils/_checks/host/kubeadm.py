@@ -121,7 +121,7 @@ def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             [on_host(reset)],
         )
         yield Skipped(_NETWORK, "kubeadm init has not finished yet.")
-    elif found["without_network"]:
+    elif found["without_network"] and not found.get("half_joined"):
         yield warn(
             _NETWORK,
             "An earlier run stopped after kubeadm and before the network plugin was installed: /etc/cni/net.d is "
@@ -131,6 +131,14 @@ def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         )
     if not host.is_control_plane:
         yield from _join(found, host, reset)
+    elif found.get("half_joined"):
+        yield block(
+            _JOIN,
+            "An earlier run stopped during kubeadm join, so this host is not a control plane node yet. Kubespray does "
+            "not repeat the join, because /var/lib/kubelet/config.yaml already exists.",
+            "Reset the host with kubeadm, then run the playbook again.",
+            [on_host(reset)],
+        )
     elif found["control_plane"] and not found["ran"] and _loses_etcd(host):
         yield block(
             _JOIN,

@@ -254,3 +254,33 @@ def test_sysctl_that_root_cannot_open_for_writing_is_read_only(
         patch.setattr(os, "geteuid", lambda: user)
         found = kubeadm.collect({}, tmp_path)
     assert found["forwarding"]["ipv4"] == {"value": "0", "read_only": expected}
+
+
+LABELLED = """echo '{"metadata": {"labels": {"node-role.kubernetes.io/control-plane": ""}}}'"""
+KUBELET_CONF = "/etc/kubernetes/kubelet.conf"
+
+
+@pytest.mark.parametrize(
+    ("files", "script", "is_half_joined"),
+    [
+        ((), "exit 1", True),
+        ((KUBELET_CONF,), "echo '{}'", True),
+        ((KUBELET_CONF,), "echo 'Error from server (NotFound): no node' >&2; exit 1", True),
+        ((KUBELET_CONF,), LABELLED, False),
+        ((KUBELET_CONF,), "echo 'connection refused' >&2; exit 1", False),
+        # A host that has completed Kubespray's role is never reset for a missing label or file.
+        (("/usr/local/bin/k8s-certs-renew.sh",), "echo '{}'", False),
+    ],
+)
+def test_control_plane_join_that_stopped_after_the_kubelet_is_detected(
+    tmp_path, files, script, is_half_joined
+):
+    kubectl(tmp_path, script)
+    make(tmp_path, CONFIG, *files)
+    make(
+        tmp_path,
+        "/etc/kubernetes/kubeadm-controlplane.yaml",
+        text="nodeRegistration:\n  name: n2\n",
+    )
+
+    assert kubeadm.state({}, tmp_path).get("half_joined", False) is is_half_joined

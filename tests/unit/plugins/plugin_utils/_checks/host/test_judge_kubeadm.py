@@ -308,3 +308,9 @@ def test_unfinished_join_check_is_skipped_if_a_reset_by_kubespray_would_not_wipe
     result = judged(found, groups, kube_version="1.35.4", **settings)
     assert result.problems == []
     assert "kubeadm_join_unfinished" in [each.id for each in result.skipped]
+
+
+def test_half_joined_control_plane_host_gets_a_reset_that_keeps_etcd():
+    (problem,) = judged({**UNFINISHED, "half_joined": True}).problems
+    assert (problem["id"], problem["severity"]) == ("kubeadm_join_unfinished", "block")
+    assert problem["commands"] == [on_host(RESET)]
