@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import os
+from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible import constants as C
@@ -22,7 +23,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node i
     inventory,
     localhost,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import whose_cluster
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
+    selection,
+    whose_cluster,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     bulleted,
@@ -62,6 +66,7 @@ class ActionModule(ControllerAction):
         except collection.KubesprayError as exc:
             mistakes.append(str(exc))
         else:
+            mistakes += _other_release(kubespray, task_vars)
             operation = arguments["operation"]
             if operation and (refused := check.refusal(kubespray.path, operation)):
                 mistakes.append(Fix(f"{refused[0]} {refused[1].text}", refused[1].commands))
@@ -118,6 +123,16 @@ class ActionModule(ControllerAction):
             ):
                 unprivileged.append(host)
         return unprivileged
+
+
+def _other_release(kubespray: collection.Kubespray, task_vars: dict[str, Any]) -> list[str]:
+    """Return an error if the cluster directory selects another Kubespray. Raises StateError."""
+    hosts = groups.hosts(task_vars["groups"])
+    directory = task_vars["hostvars"][hosts[0]].get("inventory_dir") if hosts else None
+    # A step's operation has checked this, and finishes with its release even if a git pull changes the file.
+    if not directory or STEP in os.environ:
+        return []
+    return selection.mistakes(Path(str(directory)), kubespray)
 
 
 def _some(hosts: list[str]) -> str:
