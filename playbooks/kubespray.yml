@@ -168,21 +168,21 @@
       {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__k8n_kubeadm.without_network', 'defined')
          | selectattr('__k8n_kubeadm.without_network') | map(attribute='inventory_hostname') | list }}
   tasks:
-    # After an interrupted kubeadm init, Kubespray would skip that command, and fail later when other hosts join. The
-    # suggested kubeadm reset has --skip-phases if Kubespray manages etcd, because it would otherwise empty
-    # /var/lib/etcd of a running member.
-    - name: Stop if kubeadm init was interrupted
+    # After an interrupted kubeadm init or join, Kubespray would skip that command, and fail later. The suggested
+    # kubeadm reset has --skip-phases if Kubespray manages etcd, because it would otherwise empty /var/lib/etcd of a
+    # running member.
+    - name: Stop if kubeadm was interrupted
       k8n.cluster.fail_with_fix:
         msg: >-
-          kubeadm init was interrupted on {{ inventory_hostname }} in an earlier run, and Kubespray does not run
-          it again. Reset the host, then run the playbook again.
+          kubeadm {{ 'join' if 'half_joined' in __k8n_kubeadm else 'init' }} was interrupted on {{ inventory_hostname }}
+          in an earlier run, and Kubespray does not run it again. Reset the host, then run the playbook again.
         host: "{{ inventory_hostname }}"
         commands:
           - >-
             {{ bin_dir | default('/usr/local/bin') | quote }}/kubeadm reset -f
             {{ '' if etcd_deployment_type | default('host') == 'kubeadm' else '--skip-phases=remove-etcd-member ' -}}
             --cert-dir {{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') | quote }}
-      when: __k8n_kubeadm.initialized | default(none) is false
+      when: __k8n_kubeadm.initialized | default(none) is false or __k8n_kubeadm.half_joined is defined
       any_errors_fatal: true
 
     - name: Skip the wait for Ready nodes if the network plugin is missing

@@ -21,3 +21,5 @@ minor_changes:
 bugfixes:
   - up - chooses the kube-proxy mode for the real version of a Kubespray directory or branch, and a retry no longer
     switches from iptables to nftables.
+  - Kubespray's ``kubeadm reset`` after a failed or interrupted control plane join no longer runs on a member of a
+    standalone etcd, whose data it deleted. If the join cannot be retried, preflight prints a reset that keeps etcd.

@@ -36,7 +36,7 @@ _raw:
   elements: bool
 """
 
-from multiprocessing import current_process
+from multiprocessing import current_process, parent_process
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
@@ -50,8 +50,8 @@ class LookupModule(LookupBase):
         self, terms: list[Any], variables: dict[str, Any] | None = None, **kwargs: Any
     ) -> list[bool]:
         # No variable has the task's name. Ansible's worker process has the task; its main process, which evaluates the
-        # conditions of meta tasks, has none.
-        task = getattr(current_process(), "_task", None)
+        # conditions of meta tasks, has none. A worker without it is an error, because some skips protect data.
+        task = vars(current_process())["_task"] if parent_process() else None
         condition = terms[0].get(task.name) if task else None
         if condition is None:
             return [False]

@@ -47,8 +47,8 @@ class Fault:
     id: str
     fault: str
     releases: Sequence[str]
-    fix: str
     signature: Signature
+    fix: str = ""
     playbooks: Sequence[str] = ("cluster", "scale", "upgrade_cluster", "recover_control_plane")
     hosts: str = "kube_control_plane"
     when: str = "true"
@@ -63,7 +63,7 @@ class Fault:
         last = [*collection.SUPPORTED].index(self.releases[-1])
         fixed = [*collection.SUPPORTED.values()][last + 1 :]
         where = f"kubespray_version {fixed[0]}" if fixed else f"upstream's commit {self.fix}"
-        return f"Known fault of this Kubespray, fixed in {where}: {self.fault}"
+        return f"Known fault of this Kubespray{f', fixed in {where}' if self.fix else ''}: {self.fault}"
 
 
 @dataclass

@@ -97,6 +97,28 @@ discovery_file_not_read:
     Copy discovery kubeconfig: kubeconfig_file_discovery is skipped
   notice: The file is written before Kubespray runs, so the host can join.
 
+# Without a manifest for etcd, kubeadm reset empties /var/lib/etcd, even if the cluster's etcd is external.
+leftover_join_resets_etcd:
+  fault: After an interrupted control plane join, kubeadm reset deletes the data of the etcd member on that host.
+  releases: [2.30.0, 2.31.0, 2.32.0, 2.32.1]
+  signature:
+    file: &join roles/kubernetes/control[-_]plane/tasks/kubeadm-secondary.yml
+    has: "kubeadm reset -f --cert-dir {{ kube_cert_dir }};"
+  when: &has_member "'etcd' in group_names and etcd_deployment_type != 'kubeadm'"
+  skip:
+    Reset cert directory: *has_member
+
+failed_join_resets_etcd:
+  fault: After a failed control plane join, kubeadm reset deletes the data of the etcd member on that host.
+  releases: [2.32.0, 2.32.1]
+  signature:
+    file: *join
+    has: 'kubeadm reset -f --cert-dir {{ kube_cert_dir }}"'
+  when: *has_member
+  # The join is still retried. If its leftovers stop that, preflight prints a reset that keeps etcd.
+  skip:
+    Reset cert directory before retrying control plane join: *has_member
+
 etcd_removal_needs_facts:
   fault: An unreachable host cannot be removed from etcd, because its peer URL is computed from its facts.
   releases: [2.30.0, 2.31.0, 2.32.0, 2.32.1]

@@ -12,6 +12,7 @@ import sys
 from types import SimpleNamespace
 
 import pytest
+import yaml
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.release import __version__ as CORE
@@ -28,6 +29,7 @@ from ansible_collections.k8n.cluster.tests.unit.real_kubespray import REPOSITORY
 
 TABLE = faults.table()
 each_fault = pytest.mark.parametrize("fault", TABLE, ids=lambda fault: fault.id)
+SKIPS = "not lookup('k8n.cluster.__internal.skipped', skip)"
 METADATA = ("galaxy.yml", "meta/runtime.yml", "playbooks/ansible_version.yml")
 
 
@@ -63,7 +65,7 @@ def test_fault_is_in_exactly_the_named_releases(fault, releases):
 
 
 @needs_tags
-@each_fault
+@pytest.mark.parametrize("fault", [each for each in TABLE if each.fix], ids=lambda fault: fault.id)
 def test_fix_removes_the_fault(fault, tmp_path):
     # Ignore the ansible-core version, so that only the commit's own change can make the difference.
     signature = fault.signature._replace(core="")
@@ -202,10 +204,9 @@ def test_workaround_of_a_real_task(name, variables, files, expected, releases, t
     (tmp_path / "hosts").write_text(
         f"[etcd]\na {local}\n[kube_control_plane]\na\n[k8s_cluster]\na\n"
     )
-    condition = "not lookup('k8n.cluster.__internal.skipped', skip)"
 
     def passes(skip):
-        site = {"import_playbook": "play.yml", "when": condition, "vars": {"skip": skip}}
+        site = {"import_playbook": "play.yml", "when": SKIPS, "vars": {"skip": skip}}
         (tmp_path / "site.yml").write_text(json.dumps([site]))
         done = isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts", "site.yml")
         print(done.stdout)
@@ -213,3 +214,34 @@ def test_workaround_of_a_real_task(name, variables, files, expected, releases, t
 
     assert passes({}) == (expected is None)
     assert passes(fault.skip)
+
+
+@needs_tags
+@pytest.mark.parametrize("version", collection.SUPPORTED)
+def test_no_kubeadm_reset_runs_on_a_member_of_a_standalone_etcd(version, releases, tmp_path):
+    """Run a mock of each of the release's resets, on an etcd member and on another control plane host."""
+    root = releases[version]
+    resets = [
+        {"name": task["name"], "command": "touch {{ playbook_dir }}/reset-{{ inventory_hostname }}"}
+        for file in root.glob("roles/**/tasks/**/*.yml")
+        if "kubeadm reset" in file.read_text()
+        for task in flattened(yaml.safe_load(file.read_text()))
+        if "kubeadm reset" in str(task.get("command") or task.get("shell"))
+    ]
+    assert resets
+    more = f"[kube_control_plane]\nc\n[all:vars]\nansible_connection=local\nansible_python_interpreter={sys.executable}"
+    met = faults.met(root, ["cluster"], *inventory_of(root, tmp_path, {}, more))
+    play = {"hosts": "a,c", "gather_facts": False, "vars": {"etcd_deployment_type": "host"}, "tasks": resets}  # fmt: skip
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
+    site = {"import_playbook": "play.yml", "when": SKIPS, "vars": {"skip": met.skip}}
+    (tmp_path / "site.yml").write_text(json.dumps([site]))
+    done = isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts", "site.yml")
+    assert done.returncode == 0, done.stdout
+    assert [path.name for path in tmp_path.glob("reset-*")] == ["reset-c"]
+
+
+def flattened(tasks):
+    for task in tasks:
+        yield task
+        for part in ("block", "rescue", "always"):
+            yield from flattened(task.get(part, ()))

@@ -142,8 +142,8 @@ def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif found["control_plane"] and not found["ran"] and _loses_etcd(host):
         yield block(
             _JOIN,
-            "An earlier run stopped during kubeadm join. Kubespray would reset this host with kubeadm before it "
-            f"joins again, and that empties {_ETCD_DATA} while the etcd member on this host uses it.",
+            "An earlier run stopped during kubeadm join. Kubespray's own reset of this host is skipped, because it "
+            f"would empty {_ETCD_DATA} while the etcd member on this host uses it.",
             "Reset the host with kubeadm, then run the playbook again.",
             [on_host(reset)],
         )

@@ -117,14 +117,17 @@ def test_wait_for_ready_nodes_still_runs_if_a_network_plugin_exists_or_its_state
 @pytest.mark.parametrize(
     ("deployment", "keep"), [("host", "--skip-phases=remove-etcd-member "), ("kubeadm", "")]
 )
-def test_kubeadm_reset_suggested_after_an_interrupted_init_spares_a_standalone_etcd(
-    tmp_path: Path, deployment: str, keep: str
+@pytest.mark.parametrize(
+    ("command", "state"), [("init", {"initialized": False}), ("join", {"half_joined": True})]
+)
+def test_reset_suggested_after_an_interrupted_kubeadm_spares_a_standalone_etcd(
+    tmp_path: Path, deployment: str, keep: str, command: str, state: dict[str, bool]
 ) -> None:
-    found = {"n1": {**WITHOUT, "initialized": False}}
+    found = {"n1": {**WITHOUT, **state}}
     code, output = run(tmp_path, found, variables={"etcd_deployment_type": deployment})
     assert code == 2, output
     assert (
-        "kubeadm init was interrupted on n1 in an earlier run, and Kubespray does not run it again. "
+        f"kubeadm {command} was interrupted on n1 in an earlier run, and Kubespray does not run it again. "
         "Reset the host, then run the playbook again.\nRun on n1 as root:\n  "
         f"/usr/local/bin/kubeadm reset -f {keep}--cert-dir /etc/kubernetes/ssl"
     ) in output

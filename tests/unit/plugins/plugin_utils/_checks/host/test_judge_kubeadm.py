@@ -283,8 +283,8 @@ def test_half_joined_host_blocks_if_kubesprays_reset_would_wipe_etcd():
     (problem,) = judged(HALF_JOINED, kube_version="1.35.4").problems
     assert problem == block(
         "kubeadm_join_unfinished",
-        "An earlier run stopped during kubeadm join. Kubespray would reset this host with kubeadm before it joins "
-        "again, and that empties /var/lib/etcd while the etcd member on this host uses it.",
+        "An earlier run stopped during kubeadm join. Kubespray's own reset of this host is skipped, because it "
+        "would empty /var/lib/etcd while the etcd member on this host uses it.",
         "Reset the host with kubeadm, then run the playbook again.",
         [on_host(RESET)],
     )
