@@ -74,7 +74,7 @@ jobs:
           - life_stacked
           - one_host example three_hosts broken two_members interrupted_early interrupted_late bundle
           - demo settings plain_kubespray default_upgrade
-          - runners next_release
+          - runners tagged_release
     steps:
       - name: What comes before make
         run: |

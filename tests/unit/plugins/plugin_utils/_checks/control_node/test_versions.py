@@ -19,11 +19,11 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import versions
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Skipped, Unknown
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import needs
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, needs
 
 INSTALL = (
     f"{sys.executable} -m pip install distlib && ansible-galaxy collection install --force --no-deps "
-    "git+https://github.com/kubernetes-sigs/kubespray.git,v2.31.0"
+    f"git+https://github.com/kubernetes-sigs/kubespray.git,{collection.revision(collection.DEFAULT_VERSION)}"
 )
 AGAINST_KUBESPRAY = (
     "ansible_core_version",
