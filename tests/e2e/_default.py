@@ -262,7 +262,7 @@ def described(say, kubernetes="", upgraded="", has_mixed_hosts=False):
     """Return a DefaultCluster without booting its hosts.
 
     If `kubernetes` is set, the cluster starts on that older Kubernetes version, and can be upgraded to `upgraded`. With
-    `has_mixed_hosts`, one host is hardened and one is like Ubuntu; the stage `up` then has to follow preflight's advice.
+    `has_mixed_hosts`, one host is hardened and one is like Ubuntu; the stage `up` then follows preflight's advice.
     """
     supplied = _supplied.read()
     available = [variable for variable, name in NEEDS.items() if supplied.has(name)]

@@ -136,8 +136,8 @@ modules cluster_directory returns: backups files kubespray_version path
 modules cluster_inputs options: allow_even_etcd ara control_plane etcd goes_on
   jump_host known_hosts kubespray_source kubespray_version naming nodes
   overwrite path port sample user zones
-modules cluster_inputs returns: ara_callback_plugins hosts known_hosts kubespray_commit
-  kubespray_path kubespray_repository kubespray_version nodes options path
+modules cluster_inputs returns: ara_callback_plugins hosts known_hosts
+  kubespray_path nodes options path
   settings settings.control_persist settings.cores settings.forks settings.memory_mb
   settings.timeout targets targets.address targets.jump targets.local targets.name
   targets.port

@@ -66,25 +66,27 @@ def is_installed(wanted: Pin, root: Path) -> bool:
     return commit == found[1] if commit else name == found[0]
 
 
-def mistakes(cluster: Path, kubespray: collection.Kubespray) -> list[str]:
-    """Return an error if the installed Kubespray is not the one that the cluster directory selects."""
-    install = f"{CONTROLLER} -e k8n_dir={_quoted(cluster)}"
-    activate = f". {_quoted(cluster / 'activate')}"
-    commands = [on_control_node(f"{install} && {activate}", purpose="To install it")]
+def refusal(cluster: Path, root: Path) -> tuple[str, Fix] | None:
+    """Return the reason and the fix if the Kubespray in `root` is not the one that the cluster directory selects."""
+    install = f"{CONTROLLER} -e k8n_dir={_quoted(cluster)} && . {_quoted(cluster / 'activate')}"
+    commands = [on_control_node(install, purpose="To install it")]
     if wanted := pin.read(cluster):
-        if is_installed(wanted, kubespray.path):
-            return []
-        text = (
-            f"{cluster / pin.FILE} selects Kubespray {wanted.release}, but {of_installed(kubespray.path).release} is "
-            f"in use, from {kubespray.path}. To change the cluster's release instead, edit that file."
+        if is_installed(wanted, root):
+            return None
+        return (
+            f"{cluster / pin.FILE} selects Kubespray {wanted.release}, but {of_installed(root).release} is in use.",
+            Fix("Install the selected release, or change release in that file.", commands),
         )
-        return [Fix(text, commands)]
     # Without kubespray.cfg, the user's own installation selects the release, and a newer one plans an upgrade.
     sample = (record.STATE.read(cluster) or record.Record()).kubespray
-    if versions.order(sample) <= versions.order(kubespray.version):
-        return []
-    text = f"{cluster} was initialized for Kubespray {sample}, but the older {kubespray.version} is in use."
-    return [Fix(text, commands)]
+    if not sample or versions.order(sample) <= versions.order(
+        number := collection.read(root).version
+    ):
+        return None
+    return (
+        f"{cluster} was initialized for Kubespray {sample}, but the older {number} is in use.",
+        Fix("Install the directory's release.", commands),
+    )
 
 
 def request(cluster: Path, version: str, source: str) -> Pin:

@@ -12,6 +12,7 @@ from ansible.utils.display import Display
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit.waiver_variable import (
     readers,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import selection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     say,
@@ -73,7 +74,8 @@ class ActionModule(ControllerAction):
         view = View(self, task_vars, arguments)
         given = readers(self, task_vars)(view.hosts[0])(AUTO_APPROVE) if converges else None
         auto_approve = given is not None and flag({AUTO_APPROVE: given}, AUTO_APPROVE)
-        if refused := check.refusal(view.root, "plan"):
+        refused = selection.refusal(view.folder, view.root) if view.root else None
+        if refused := refused or check.refusal(view.root, "plan"):
             made = model.Plan((), (refused,), "", view.digest)
             proposal = Proposal(made, view, view.findings, None, (), ())
         else:

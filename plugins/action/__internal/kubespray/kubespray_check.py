@@ -66,10 +66,15 @@ class ActionModule(ControllerAction):
         except collection.KubesprayError as exc:
             mistakes.append(str(exc))
         else:
-            mistakes += _other_release(kubespray, task_vars)
             operation = arguments["operation"]
-            if operation and (refused := check.refusal(kubespray.path, operation)):
-                mistakes.append(Fix(f"{refused[0]} {refused[1].text}", refused[1].commands))
+            refusals = (
+                # plan reports another release in its result, and audit may try one.
+                None if arguments["read_only"] else _other_release(kubespray.path, task_vars),
+                check.refusal(kubespray.path, operation) if operation else None,
+            )
+            mistakes += (
+                Fix(f"{why} {fix.text}", fix.commands) for why, fix in filter(None, refusals)
+            )
         mistakes += waiver_variable.read(self._loader, self._templar, task_vars)[1]
         if "k8n_playbook" in task_vars and "k8n_playbook" not in load_extra_vars(self._loader):
             mistakes.append(
@@ -125,14 +130,14 @@ class ActionModule(ControllerAction):
         return unprivileged
 
 
-def _other_release(kubespray: collection.Kubespray, task_vars: dict[str, Any]) -> list[str]:
-    """Return an error if the cluster directory selects another Kubespray. Raises StateError."""
+def _other_release(root: Path, task_vars: dict[str, Any]) -> tuple[str, Fix] | None:
+    """Return a refusal if the cluster directory selects another Kubespray. Raises StateError."""
     hosts = groups.hosts(task_vars["groups"])
     directory = task_vars["hostvars"][hosts[0]].get("inventory_dir") if hosts else None
     # A step's operation has checked this, and finishes with its release even if a git pull changes the file.
     if not directory or STEP in os.environ:
-        return []
-    return selection.mistakes(Path(str(directory)), kubespray)
+        return None
+    return selection.refusal(Path(str(directory)), root)
 
 
 def _some(hosts: list[str]) -> str:

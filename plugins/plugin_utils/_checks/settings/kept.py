@@ -28,6 +28,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 from ..._files.state.store import StateError
 from ..._inventory.deployed import FILE, STATE, Deployed, Settings
 from ..._inventory.roles import CONTROL_PLANE, ETCD
+from ..._kubespray.collection import selecting
 from ..._kubespray.settings import recorded
 from ..._text.outside import address, word
 from ..._text.words import some
@@ -165,7 +166,7 @@ def _unreadable(folder: Path) -> Iterator[tuple[Path, Finding]]:
 
 def controller(release: str) -> str:
     """Return the command that replaces the installed Kubespray with the given release."""
-    return f"ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v{release}"
+    return f"ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version={selecting(release)}"
 
 
 def judge(

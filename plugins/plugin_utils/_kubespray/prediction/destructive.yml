@@ -63,7 +63,7 @@
     - "upgrade/pre-upgrade/*: Drain node*"
     - "*/kubeadm-upgrade.yml: *Upgrade * control plane node*"
     - "etcd/tasks/clean_v2_store.yml: Stop etcd"
-- harmless: It runs only on a control plane host that has not joined.
+- guarded: It runs only on a control plane host that has not joined, and faults.yml skips it on an etcd member.
   tasks: ["*/kubeadm-secondary.yml: Reset cert directory*"]
 - harmless: It needs etcd_backup_retention_count, which asks for it.
   tasks: ["etcd/handlers/*: Remove old etcd backups"]

@@ -57,7 +57,7 @@ def install(cluster, checkout, name, identity=COMMIT):
     data = {"path": str(folder), "origin": found, "kubespray": number, "ansible_core": "2.18.20"}
     (folder / "release.json").write_text(json.dumps(data))
     folder.with_name("current").symlink_to("one")
-    return collection.read(folder / "kubespray")
+    return folder / "kubespray"
 
 
 @pytest.mark.parametrize(
@@ -174,7 +174,7 @@ def test_replaced_kubespray_directory_does_not_change_the_release(cluster, kubes
 def test_installation_by_controller_is_compared_by_commit(cluster, kubespray, release, is_accepted):
     installed = install(cluster, kubespray("2.32.1"), "release-2.32")
     commit(cluster, Pin(release))
-    assert (selection.mistakes(cluster, installed) == []) is is_accepted
+    assert (selection.refusal(cluster, installed) is None) is is_accepted
 
 
 @pytest.mark.parametrize(
@@ -183,14 +183,14 @@ def test_installation_by_controller_is_compared_by_commit(cluster, kubespray, re
 )
 def test_other_installation_is_compared_by_version(cluster, kubespray, release, is_accepted):
     commit(cluster, Pin(release))
-    assert (selection.mistakes(cluster, collection.read(kubespray("2.32.1"))) == []) is is_accepted
+    assert (selection.refusal(cluster, kubespray("2.32.1")) is None) is is_accepted
 
 
 def test_without_the_file_only_an_older_release_is_refused(cluster, kubespray):
     recorded(cluster, "2.31.0", "2.31.0")
-    assert selection.mistakes(cluster, collection.read(kubespray("2.32.0"))) == []
-    (mistake,) = selection.mistakes(cluster, collection.read(kubespray("2.30.0")))
-    assert f"k8n.cluster.controller -e k8n_dir={cluster} && . {cluster}/activate" in mistake
+    assert selection.refusal(cluster, kubespray("2.32.0")) is None
+    _reason, fix = selection.refusal(cluster, kubespray("2.30.0"))
+    assert f"k8n.cluster.controller -e k8n_dir={cluster} && . {cluster}/activate" in fix
 
 
 def test_init_writes_the_file_only_if_it_is_missing_or_has_another_version(cluster, kubespray):
