@@ -84,7 +84,7 @@ e2e-stacked: setup ## the life cycle of three control plane hosts; STAGE=NAME ru
 	@.venv/bin/nox -s e2e -- $(if $(STAGE),'tests/e2e/test_life_stacked.py::test_stage[$(STAGE)]',--resume tests/e2e/test_life_stacked.py)
 
 e2e-online: setup ## deploy on four machines with internet access; see tests/e2e/README.md
-	@.venv/bin/nox -s "e2e-online(kubespray='v2.31.0')"
+	@.venv/bin/nox -s "e2e-online(kubespray='release-2.32')"
 
 vm: setup ## preflight, prepare, firewalls and reboots on a Debian VM; needs qemu-system-x86
 	@.venv/bin/nox -s vm

@@ -26,7 +26,8 @@ HINT = (
 def machine(tmp_path: Path) -> Path:
     """A directory that simulates a new machine: a minimal checkout of this collection, a venv, and an empty HOME."""
     version = "plugins/plugin_utils/_kubespray/collection.py"
-    for name in ("tests/setup.sh", "tests/venv.sh", "tests/requirements/controller.txt", version):
+    requirements = ("tests/requirements/controller.txt", "tests/requirements/locks/default.txt")
+    for name in ("tests/setup.sh", "tests/venv.sh", *requirements, version):
         (tmp_path / "k8n" / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, tmp_path / "k8n" / name)
     # A fake checkout cannot have the commit of the default release.
