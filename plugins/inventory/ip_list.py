@@ -315,7 +315,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import leav
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.cluster import build_cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.given import BASTION
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import IpListError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.options import SUFFIXES
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.options import (
+    SUFFIXES,
+    check_text,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import (
     OutsideError,
     check_file,
@@ -438,6 +441,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
             raise IpListError([f"the file cannot be read: {e.strerror}"]) from e
         except OutsideError as e:
             raise IpListError([f"{e}; expected a file with a mapping of options"]) from e
+        check_text(self.loader._get_file_contents(path)[0])
         load = self.loader.load_from_file
         # Since core 2.19 only text that is marked as trusted may hold templates (compose, vars).
         trust = (

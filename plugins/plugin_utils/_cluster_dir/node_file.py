@@ -31,8 +31,13 @@ _PATH = re.compile(
 )
 
 
-def read(value: str, warn: Callable[[str], object]) -> list[Any] | None:
-    """Return the entries in the file or array `value`, or None if it is a plain list of hosts. Raises InitError."""
+def read(
+    value: str, warn: Callable[[str], object], stated: Callable[[list[str]], object]
+) -> list[Any] | None:
+    """Return the entries in the file or array `value`, or None if it is a plain list of hosts. Raises InitError.
+
+    `stated` receives the addresses that a table calls control plane hosts.
+    """
     mistakes = Mistakes(is_new_cluster=True)
     items = read_literal(value, names.VARIABLE, mistakes)
     if items is None:
@@ -51,6 +56,7 @@ def read(value: str, warn: Callable[[str], object]) -> list[Any] | None:
         raise InitError(*error.mistakes) from error
     for warning in mistakes.warnings:
         warn(warning)
+    stated(mistakes.stated_control_plane)
     return [item.value for item in items]
 
 

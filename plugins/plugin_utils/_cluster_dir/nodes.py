@@ -18,6 +18,7 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 
 from .._inventory.cluster import build_cluster
+from .._inventory.formats.stated import contradiction
 from .._inventory.items import split_words
 from .._inventory.mistakes import IpListError
 from .._inventory.model import Cluster
@@ -77,7 +78,11 @@ class Target:
         return self.address if self.port == SSH_PORT else f"[{self.address}]:{self.port}"
 
 
-def entries(value: object, warn: Callable[[str], object] = lambda _message: None) -> list[Any]:
+def entries(
+    value: object,
+    warn: Callable[[str], object] = lambda _message: None,
+    stated: Callable[[list[str]], object] = lambda _addresses: None,
+) -> list[Any]:
     """Return the nodes as a list of entries, or [] if none are given. Raises InitError for an ambiguous string.
 
     In a command-line string, commas separate nodes, because spaces would need quotes. In a list item, as in ip_list, a
@@ -87,7 +92,7 @@ def entries(value: object, warn: Callable[[str], object] = lambda _message: None
         return []
     if not isinstance(value, str):
         return list(value) if isinstance(value, (list, tuple)) else [value]
-    if "{{" not in value and (listed := node_file.read(value, warn)) is not None:
+    if "{{" not in value and (listed := node_file.read(value, warn, stated)) is not None:
         return listed
     words = [part for word in split_words(value) for part in _names_apart(word)]
     bound = next((word for word in words if "," in word), None)
@@ -133,6 +138,13 @@ def cluster(
         return build_cluster(written, defaults, Path.cwd(), even_waived=even_waived)
     except IpListError as exc:
         raise InitError(*inventory_options.renamed(exc.mistakes)) from exc
+
+
+def contradicted(marked: Sequence[str], hosts: Sequence[Target]) -> list[str]:
+    """Return an error if the hosts that a table calls control plane hosts would not get that role."""
+    chosen = [host.own[0] for host in hosts if "kube_control_plane" in host.groups and host.own]
+    mistake = contradiction(marked, chosen, "k8n_control_plane")
+    return [f"{VARIABLE}: {mistake}."] if mistake else []
 
 
 def jump(variables: Mapping[str, Any]) -> str:

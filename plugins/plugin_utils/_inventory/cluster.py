@@ -13,6 +13,7 @@ from pathlib import Path
 from . import deployed as _deployed
 from . import sticky
 from .address_checks import check_families, find_duplicates, locate
+from .formats import stated
 from .given import BASTION, Hosts, read_bastion, read_given
 from .items import Item
 from .local import is_this_machine
@@ -90,11 +91,18 @@ def build_cluster(
     names = _name_hosts(hosts, zone_names, roles, naming, doubled, mistakes)
     if deployed and roles is not None:
         sticky.check_names(deployed, hosts, names, mistakes)
-    if bastion and BASTION in names:
+    if BASTION in names:
         mistakes.add(
-            "bastion",
-            f"{hosts[names.index(BASTION)].place} has a host with this reserved name; rename that host",
+            hosts[names.index(BASTION)].place,
+            f"Kubespray connects to all hosts through the one named {BASTION}; rename this host, or move it from"
+            " the list to the option bastion",
         )
+    if roles is not None and not deployed and mistakes.stated_control_plane:
+        listed = {str(node.primary) for node in hosts}
+        marked = [each for each in mistakes.stated_control_plane if each in listed]
+        chosen = [str(hosts[number].primary) for number in roles.control_plane]
+        if mistake := stated.contradiction(marked, chosen, "control_plane"):
+            mistakes.add("nodes_file" if options.nodes is None else "nodes", mistake)
     local = _find_local(hosts, is_local, mistakes) if options.local_connection == "auto" else None
     mistakes.raise_if_any()
     if roles is None:

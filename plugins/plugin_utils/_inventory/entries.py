@@ -32,6 +32,8 @@ _ADDRESS_LIKE = re.compile(r"[0-9.]+|[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*(%.*)?")
 # Matches the start of an address range, such as 10.1.1.2-9. It does not match host names with a hyphen, such as
 # 10-1-1-5, db1.dc-1.example.com and 1.2-a.example.com.
 _RANGE = re.compile(r"([0-9]*\.[0-9.]*|[0-9A-Fa-f.]*:[0-9A-Fa-f.:]*)-(?!.*\.[A-Za-z]{2,}$)")
+# The dashes and the minus sign that word processors put between numbers.
+_DASH = re.compile("(?<=[0-9])[\u2010-\u2015\u2212](?=[0-9])")
 _OCTET = re.compile(r"[0-9]{1,3}")
 _PORT = re.compile(r"([0-9.]+):[0-9]+")
 
@@ -55,6 +57,10 @@ def parse_entry(word: str) -> Entry:
 
     Raises EntryError for a malformed address, range or network.
     """
+    if _DASH.search(word):
+        raise EntryError(
+            f"{show(word)} has a typographic dash; write the range with a hyphen: {show(_DASH.sub('-', word))}"
+        )
     if "," in word:
         return _parse_comma(word)
     if "/" in word:

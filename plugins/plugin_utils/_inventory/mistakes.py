@@ -40,6 +40,9 @@ class Mistakes:
         self._found: list[str] = []
         self._count = 0
         self.warnings: list[str] = []
+        # The addresses that a table's role column calls control plane hosts. They can be checked only once the roles
+        # are assigned.
+        self.stated_control_plane: list[str] = []
 
     def __len__(self) -> int:
         return self._count

@@ -8,12 +8,13 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Mapping
 from typing import NamedTuple
 
 from .._text.outside import OutsideError, bounded, show
 from .._text.words import describe, did_you_mean
-from .mistakes import Mistakes
+from .mistakes import IpListError, Mistakes
 
 # The file name endings that the ip_list inventory plugin accepts.
 SUFFIXES = ("k8n.yml", "k8n.yaml")
@@ -216,3 +217,20 @@ def _flag(option: str, values: Mapping[str, object], mistakes: Mistakes) -> bool
         return value
     mistakes.add(option, _not(value, "true or false, without quotes"))
     return False
+
+
+def check_text(content: bytes) -> None:
+    """Raise IpListError for faults of the source file that Ansible's loader hides or reports unclearly."""
+    try:
+        text = content.decode("utf-8-sig")
+    except UnicodeDecodeError as exc:
+        line = content.count(b"\n", 0, exc.start) + 1
+        raise IpListError([f"line {line} is not UTF-8; save the file as UTF-8"]) from exc
+    counts = Counter(re.findall(r"^(\w+) *:(?=\s)", text, re.MULTILINE))
+    if repeated := [key for key, count in counts.items() if count > 1]:
+        raise IpListError(
+            [
+                f"{key}: this key occurs more than once, and only the last would count; merge them"
+                for key in repeated
+            ]
+        )

@@ -13,10 +13,11 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from .._text.outside import OutsideError, read_bytes
+from .._text.outside import OutsideError, read_bytes, show
 from .._text.words import describe
 from .formats.lines import is_plain, read_lines
 from .formats.literals import is_json, read_literal
+from .formats.marks import are_clear
 from .formats.table import read_table
 from .items import Item, numbered, split_words, valid_entry
 from .mistakes import Mistakes
@@ -42,6 +43,14 @@ def read_list(value: object, place: str, mistakes: Mistakes) -> Iterable[Item]:
             return _read_text(value, place, mistakes, strict=False)
         if (items := read_literal(value, place, mistakes)) is not None:
             return items
+        entry = valid_entry(value.strip())
+        if entry and entry.access and not entry.name:
+            mistakes.add(
+                place,
+                f"{show(value)} can mean two hosts, or one host with its access address; for two, separate them"
+                " with a space; for one, write it as an item of a list, or as name,ip,access_ip",
+            )
+            return []
     return read_items(value, place, mistakes)
 
 
@@ -152,6 +161,8 @@ def _read_text(
     text: str, source: str, mistakes: Mistakes, strict: bool, only: Sequence[str] = ()
 ) -> list[Item]:
     lines = _LINE_END.split(_INVISIBLE.sub("", text))
+    if not are_clear(lines, source, mistakes):
+        return []
     items = None
     # A valid plain list is never read as another format.
     if not all(map(is_plain, lines)):

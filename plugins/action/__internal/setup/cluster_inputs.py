@@ -120,8 +120,11 @@ class ActionModule(ControllerAction):
         # If the path is invalid, still validate the other inputs.
         place = path or Path("/nonexistent")
         last = tried(lambda: record.read(place)) or record.Record()
+        marked: list[str] = []
         entries = tried(
-            lambda: names.resolved(nodes.entries(arguments["nodes"], self._display.warning))
+            lambda: names.resolved(
+                nodes.entries(arguments["nodes"], self._display.warning, marked.extend)
+            )
         )
         wished = inventory_options.given(
             {name: arguments[name] for name in inventory_options.VARIABLES}
@@ -179,6 +182,7 @@ class ActionModule(ControllerAction):
         notes = [ignored] if ignored else []
         if hosts and not inventory.is_file():
             notes += _renamed(loader, place, hosts)
+            mistakes += nodes.contradicted(marked, hosts)
         if arguments["goes_on"]:
             mistakes += notes
         mistakes += _missing_programs(kubespray)

@@ -203,9 +203,15 @@ def _files(files: Sequence[unloaded.Unloaded]) -> Iterator[Problem]:
 
 
 def _boolean(each: booleans.AsText) -> Problem:
-    meant = str(each.meant).lower()
+    meant = str(bool(each.meant)).lower()
     found = f"{each.name}{_where(each.places)} is the string {each.text!r}"
     fix = f"Use a boolean: {each.name}: {meant} in group_vars, without quotes, or -e '{{\"{each.name}\": {meant}}}'."
+    if each.meant is None:
+        return block(
+            "boolean_as_text",
+            f"{found}, but Kubespray expects true or false, and would read it as either, depending on the task.",
+            f"Set {each.name} to true or false, without quotes.",
+        )
     if each.fails:
         return block(
             "boolean_as_text",

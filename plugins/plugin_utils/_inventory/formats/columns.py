@@ -19,6 +19,7 @@ from ..._text.words import some
 from ..items import Item, host_item, is_address, mentions_address
 from ..mistakes import Mistakes
 from ..names import name_mistake
+from . import stated
 
 # The headings of a column that holds host names, in order of preference.
 _NAME_HEADINGS = (
@@ -179,11 +180,18 @@ def read_rows(
     elif not only:
         for doubt in _doubts(header, rows, columns):
             mistakes.warn(header.place, doubt)
+    used = [header.cells[each] for each in columns.values()]
     for key, column in unused.items():
         ignored = f"the column {show(header.cells[column])} is ignored"
-        if option := _OPTIONS.get(
-            key.removeprefix("ansible").removeprefix("ssh").removesuffix("s")
-        ):
+        words, cells = _words(header.cells[column]), [row.cell(column) for row in rows]
+        for row, cell in zip(rows, cells, strict=True):
+            if mistake := stated.out_of_service(words, cell):
+                mistakes.add(row.place, f"{mistake}, or ignore the column: {choosing(*used)}")
+        marked = stated.control_plane_rows(words, cells)
+        own = columns.get("ip", columns.get("ip6", 0))
+        mistakes.stated_control_plane += (rows[at].cell(own).partition("/")[0] for at in marked)
+        subject = key.removeprefix("ansible").removeprefix("ssh").removesuffix("s")
+        if option := _OPTIONS.get("role" if marked or {"role", "roles"} & {*words} else subject):
             mistakes.warn(header.place, f"{ignored}; set {option} in the inventory instead")
         elif not name and len(
             {r.cell(column) for r in rows if not name_mistake(r.cell(column))}

@@ -19,13 +19,24 @@ from ..mistakes import Mistakes
 _FIELD = re.compile(r"""[^\s,;|"']+""")
 _BULLET = re.compile(r"^[-*]\s+")
 _NAME = re.compile(r"\w[\w.-]*")
+# Matches plain words after the first field. A digit, a dot or a hyphen would suggest a hostname.
+_REMARK = re.compile(r"([^\s;]+)[\s;]+([A-Za-z][A-Za-z ]*)")
 # Matches a mistyped address such as 10.1.1.300, so that it is reported instead of being taken for a host name.
 _MISTYPED_ADDRESS = re.compile(r"^\d+\.\d|\.\d+$|\.\d+\.\d")
 # Matches the default lines of /etc/hosts, such as localhost.
 _STANDARD_HOSTS = re.compile(
     r"(127\.[0-9.]+|::1|f[ef]0[02]::[0-3]?|fe80::1%lo0|255\.255\.255\.255)\s+[A-Za-z]"
 )
-_INVENTORY = re.compile(r"\bansible_(ssh_)?host[=:]|^\[(all|kube_control_plane|kube_node|etcd)\]")
+# Lines that make the whole file something other than a plain list, each with its error.
+_OTHER_FORMS = {
+    re.compile(r"\bansible_(ssh_)?host[=:]|^\[(all|kube_control_plane|kube_node|etcd)\]"): (
+        "this is an Ansible inventory, not an address list; pass it with -i"
+    ),
+    re.compile(r"^\[[A-Za-z][\w-]*\]$"): (
+        "a list has no sections; remove them, and assign the roles with control_plane, etcd and workers"
+    ),
+    re.compile(r"^[0-9]{1,5}[.)]\s+\S"): "the list is numbered; remove the number from each line",
+}
 _TWO_COLUMNS = (
     "if they belong to one host, write ip,access_ip or name,ip,access_ip without spaces, or add a header row with"
     " these names; otherwise write one host per line"
@@ -53,11 +64,10 @@ def read_lines(
         for number, line in enumerate(map(_content, lines), 1)
         if _FIELD.search(line) and line != "---"
     }
-    if inventory := next((place for place, line in rows.items() if _INVENTORY.search(line)), None):
-        mistakes.add(
-            inventory, "this is an Ansible inventory, not an address list; pass it with -i"
-        )
-        return
+    for form, error in _OTHER_FORMS.items():
+        if first := next((place for place, line in rows.items() if form.search(line)), None):
+            mistakes.add(first, error)
+            return
     suspects = [place for place, line in rows.items() if _looks_like_columns(line)]
     # Do not report a single line of space-separated addresses, which is the usual way to list several hosts.
     if len(suspects) > 1 or (suspects and re.search(r"\t|,\S", rows[suspects[0]])):
@@ -67,6 +77,16 @@ def read_lines(
             f"{show(rows[suspects[0]])} looks like several address columns, but each address counts as a separate"
             f" host; {_TWO_COLUMNS}",
         )
+    has_bare_address = any(map(is_address, rows.values()))
+    for place, line in rows.items() if has_bare_address else ():
+        found = _REMARK.fullmatch(line)
+        if found and is_address(found[1]) and not _STANDARD_HOSTS.match(line):
+            mistakes.add(
+                place,
+                f"{show(found[2])} may be a name or a remark, because other lines have only an address;"
+                f" write NAME,{found[1]} for a name, or start a remark or the whole line with #",
+            )
+            return
     for place, line in rows.items():
         if not _STANDARD_HOSTS.match(line):
             yield from _read_line(_BULLET.sub("", line), place, len(rows) == 1, mistakes)

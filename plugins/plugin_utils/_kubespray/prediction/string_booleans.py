@@ -28,7 +28,7 @@ def with_failures(found: Sequence[AsText], root: Path, values: Values) -> list[A
     decided, groups = Conditions(index, own), {"all", *own.raw("group_names")}
 
     def fails(variable: AsText) -> str:
-        corrected = own.beside({variable.name: variable.meant, "inventory_hostname": host})
+        corrected = own.beside({variable.name: bool(variable.meant), "inventory_hostname": host})
         for task in playbook(index).tasks:
             pattern = str(task.play.get("hosts"))
             is_selected = (

@@ -14,6 +14,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes im
     Mistakes,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.nodes import read_nodes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.options import check_text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.sources import read_nodes_file
 
 
@@ -170,3 +171,68 @@ def test_outputs_of_terraform_without_json_can_be_chosen(tmp_path):
 def test_encrypted_host_list_is_rejected_with_an_alternative(tmp_path):
     with pytest.raises(IpListError, match="encrypted with Ansible Vault; decrypt it, or"):
         read(tmp_path, "$ANSIBLE_VAULT;1.1;AES256\n6162")
+
+
+A, B, C = (f"192.0.2.{number}" for number in (11, 12, 13))
+
+
+@pytest.mark.parametrize(
+    ("text", "cause", "wrong", "right"),
+    [
+        (f"{A}\n;{B}\n{C}", "line 2: ; does not start a comment", ";", "#"),
+        (f"rack,ip\nr1,{A}\n;r1,{B}\nr2,{C}", "line 3: ; does not start a comment", ";", "#"),
+        (f"{A}\n{B} do not use\n{C}", "line 2: 'do not use' may be a name or a remark", B, f"#{B}"),
+        (f"{A}\n{C} ; spare", "may be a name or a remark", ";", "#"),
+        (f"rack,ip\nr1,{A}\n#N/A,{C}", "line 3: #N/A is a spreadsheet error", "#N/A", "r2"),
+        (f"{A}\n#REF!,{C}", "line 2: #REF! is a spreadsheet error", "#REF!,", ""),
+        (f"{A}\n[workers]\n{C}", "line 2: a list has no sections", "[workers]", ""),
+        (f"1. {A}\n1. {C}", "line 1: the list is numbered", "1. ", ""),
+        (f"{A}\n{C}\u201313", "has a typographic dash", "\u201313", ""),
+        (
+            f"ip,Status\n{A},active\n{B},Decommissioned\n{C},active",
+            "line 3: the status is 'Decommissioned'", f"{B},Decommissioned\n", "",
+        ),
+    ],
+)  # fmt: skip
+def test_text_that_decides_whether_a_host_is_used_is_never_discarded(
+    tmp_path, text, cause, wrong, right
+):
+    with pytest.raises(IpListError) as refused:
+        read(tmp_path, text)
+    (mistake,) = refused.value.mistakes
+    assert cause in mistake
+    assert read(tmp_path, text.replace(wrong, right)) == [A, C]
+
+
+def test_empty_first_cell_of_a_semicolon_table_is_not_a_comment(tmp_path):
+    assert read(tmp_path, f"rack;ip\nr1;{A}\n;{B}") == [A, B]
+
+
+@pytest.mark.parametrize("heading", ["role", "Node Role", "Type"])
+def test_role_column_must_agree_with_the_roles_of_a_new_cluster(build, tmp_path, heading):
+    (tmp_path / "list").write_text(f"name,ip,{heading}\na,{A},worker\nb,{B},worker\nc,{C},master")
+    with pytest.raises(IpListError, match=f"gives the control plane role to {C}, but {A} would"):
+        build(folder=tmp_path, nodes_file="list")
+    cluster = build(folder=tmp_path, nodes_file="list", control_plane=[C])
+    assert [*cluster.groups["kube_control_plane"]] == ["c"]
+    assert f"the column '{heading}' is ignored" in cluster.warnings[0]
+
+
+def test_two_addresses_with_a_comma_are_one_host_only_as_a_list_item(build):
+    with pytest.raises(IpListError, match="can mean two hosts, or one host"):
+        build(nodes=f"{A},{B}")
+    assert len(build(nodes=[f"{A},{B}"]).hosts) == 1
+    assert len(build(nodes=f"{A} {B}").hosts) == 2
+
+
+@pytest.mark.parametrize(
+    ("content", "cause"),
+    [
+        (f"nodes: {A}\nnodes: {B}\n".encode(), "nodes: this key occurs more than once"),
+        (f"nodes: {A}\n# M\xfcnchen\n".encode("cp1252"), "line 2 is not UTF-8"),
+        (f"nodes: {A}\n".encode("utf-16"), "line 1 is not UTF-8"),
+    ],
+)
+def test_source_file_that_ansible_would_misread_is_refused(content, cause):
+    with pytest.raises(IpListError, match=cause):
+        check_text(content)

@@ -208,4 +208,6 @@ def test_node_lists_valid_in_release_0_1_still_give_the_same_inventory(build, re
             text += rng.choice(forms) + rng.choice(gaps)
         expected = build(nodes=released_words(text))
         assert read(text)._replace(warnings=()) == expected, text
-        assert build(nodes=re.sub("#.*", "", text))._replace(warnings=()) == expected, text
+        # A string with nothing but ip,access_ip is ambiguous.
+        if len(released_words(text)) > 1:
+            assert build(nodes=re.sub("#.*", "", text))._replace(warnings=()) == expected, text

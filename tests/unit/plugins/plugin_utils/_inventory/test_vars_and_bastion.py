@@ -138,13 +138,14 @@ def test_bastion_accepts_any_valid_user_name(build: Build, user: str) -> None:
     assert bastion == {"ansible_host": "10.0.0.1", "ansible_user": user, "ansible_port": 22}
 
 
-def test_host_named_bastion_is_rejected_if_a_bastion_is_set(build: Build) -> None:
+@pytest.mark.parametrize("options", [{}, {"bastion": "admin@10.9.9.9"}])
+def test_host_named_bastion_is_rejected(build: Build, options: dict[str, str]) -> None:
     with pytest.raises(IpListError) as raised:
-        build(nodes="10.1.1.2 bastion,10.1.1.3", bastion="admin@10.9.9.9")
+        build(nodes="10.1.1.2 bastion,10.1.1.3", **options)
     assert raised.value.mistakes == (
-        "bastion: nodes, word 2 has a host with this reserved name; rename that host",
+        "nodes, word 2: Kubespray connects to all hosts through the one named bastion; rename this host, or move it"
+        " from the list to the option bastion",
     )
-    assert len(build(nodes="10.1.1.2 bastion,10.1.1.3").hosts) == 2
 
 
 @pytest.mark.parametrize(

@@ -162,3 +162,19 @@ def test_string_boolean_blocks_if_the_installed_kubespray_fails_on_it() -> None:
     ).problems
     assert problem["severity"] == "block"
     assert "Kubespray fails at roles/a/tasks/main.yml:3" in problem["message"]
+
+
+@needs_kubespray
+def test_misspelled_boolean_blocks_but_a_keyword_of_kubespray_does_not(tmp_path):
+    given = {
+        "kube_encrypt_secret_data": "flase",
+        "kubernetes_audit": "off",
+        "kube_api_anonymous_auth": "undef",
+        "cilium_kube_proxy_replacement": "strict",
+        "kube_network_plugin": "flannel",
+    }
+    misspelled, off = booleans.find(given, ROOT, tmp_path, strict=True)
+    assert off == AsText("kubernetes_audit", "off", False, ())
+    problem = wrong._boolean(misspelled)
+    assert problem["severity"] == "block"
+    assert problem["fix"] == "Set kube_encrypt_secret_data to true or false, without quotes."
