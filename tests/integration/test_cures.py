@@ -35,6 +35,7 @@ NOT_SHOWN = {
     "etcd_members": "said where a task of ours failed; an inventory without members ends before that",
     "ansible_core_version": "its cure installs another ansible-core: test_controller.py does it, from the web",
     "control_plane_left": "its cure takes a host out of a cluster: tests/e2e/stages/stacked/members.py",
+    "kube_version_end_of_life": "it depends on the date: test_end_of_life.py applies its fix",
     "kubespray_changed": "its cure installs another Kubespray: test_controller.py does it, from the web",
     "state_unreadable": "its fix is adopt, which needs a cluster: test_state_files.py runs the tasks of that",
     "python_version": "it needs a Python on which an ansible-core runs that does not name it, and one that it names",

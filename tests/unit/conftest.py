@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import os
+
 import pytest
 from ansible_collections.k8n.cluster.tests.sessions import _inherited
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
@@ -14,6 +16,8 @@ from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 # test module imports it.
 _inherited.clear_user_settings()
 _inherited.reset_process()
+# A date on which every Kubernetes version of the supported Kubespray releases was maintained.
+os.environ["K8N_END_OF_LIFE_DATE"] = "2026-01-01"
 
 
 @pytest.fixture(autouse=True)

@@ -1480,6 +1480,9 @@ seams:
   - check: kube_version_unknown
     why: Of the variables and not of a host, and a run has one Kubespray.
     test: tests/unit/plugins/plugin_utils/_kubespray/settings/test_settings_parts.py
+  - check: kube_version_end_of_life
+    why: Of the variables and the date, and not of a host.
+    test: tests/unit/plugins/plugin_utils/_checks/settings/test_end_of_life.py
   - check: registry_invalid
     why: Of the variables and not of a host, and a run has one Kubespray.
     test: tests/unit/plugins/plugin_utils/_kubespray/settings/test_settings_parts.py

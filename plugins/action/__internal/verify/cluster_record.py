@@ -49,6 +49,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.ver
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import (
     calico,
     manual_edits,
+    provenance,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps import install
@@ -223,12 +224,15 @@ class ActionModule(ControllerAction):
                     [name for name, each in verdicts.items() if each.needs_run and before],
                     [name for name, each in verdicts.items() if each.status is Status.IN_EFFECT],
                 )
-                text = history.text(digests, installed)
+                edits = (
+                    _show_edits(history, folder, view.control_plane[0], arguments["observed"])
+                    if arguments["adopt"]
+                    else None
+                )
+                text = history.text(digests, installed, edits)
                 recorded.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
                 if installed and not self._task.check_mode:
                     rollback.clear(folder)
-                if arguments["adopt"]:
-                    _show_edits(history, folder, view.control_plane[0], arguments["observed"])
         except Exception as exc:  # only warn: the cluster is healthy, and only plan needs the file
             display.warning(
                 f"{changes.FILE} was not written, so k8n.cluster.plan may wrongly report changed settings: {exc}"
@@ -248,7 +252,10 @@ def _is_changing(folder: Path) -> bool:
     return bool(operations.started or (up and up.state != operation.FAILED))
 
 
-def _show_edits(history: History, folder: Path, first: str, observed: Mapping[str, Any]) -> None:
+def _show_edits(
+    history: History, folder: Path, first: str, observed: Mapping[str, Any]
+) -> recorded.Tables:
+    """Print the manual edits, and return them for settings.json."""
     try:
         edits = manual_edits.find(history, drift.STATE.read(folder) or {}, observed=observed)
         asserted = calico.find(history, first, observed)
@@ -259,8 +266,10 @@ def _show_edits(history: History, folder: Path, first: str, observed: Mapping[st
             *refusals(asserted.refusals, "WARNING"),
         ]:
             say("\n".join([*lines, ""]))
+        return provenance.to_record(history.root, edits.edits)
     except Exception as exc:  # only warn: adopt has succeeded, and plan checks for edits again
         display.warning(f"The hosts were not checked for manual edits: {exc}")
+        return {}
 
 
 def _address(variables: Any, name: str) -> str:

@@ -25,6 +25,7 @@ from ..._text.words import some
 from ..isolation import isolated
 from ..model import INVENTORY, Check, Finding, Judged, Stage, Unknown
 from ..reasons import NO_SETTINGS
+from . import end_of_life
 
 CHECKS: tuple[Check, ...] = (
     Check(
@@ -43,6 +44,7 @@ CHECKS: tuple[Check, ...] = (
         kubespray=("download_file_check_if_requested_kubernetes_are_supported",),
         formerly=("kube_version_known",),
     ),
+    end_of_life.CHECK,
     Check(
         "download_url_invalid",
         "download URLs are valid",
@@ -93,6 +95,7 @@ def judge(
             *isolated("registry_invalid", _mirrors, mirrors),
             *isolated("download_url_invalid", _urls, wrong_urls),
             *isolated("kube_version_unknown", _kubernetes, kubernetes),
+            *isolated(end_of_life.CHECK.id, end_of_life.judge, kubernetes),
             *(
                 [nobody_reads]
                 if isinstance(nobody_reads, Unknown)

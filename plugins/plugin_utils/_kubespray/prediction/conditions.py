@@ -15,6 +15,8 @@ from collections.abc import Set as AbstractSet
 from functools import lru_cache
 from typing import Any
 
+from ansible.module_utils.facts.system.distribution import Distribution
+
 from ..assertions.names import as_template, strings
 from ..index.source import Index, role_and_kind
 from ..index.tasks import Scope, Task, playbook
@@ -28,6 +30,12 @@ OF_HOST = re.compile(r"ansible_\w+|inventory_hostname\w*|(?:access_)?ip6?|hostva
 # generate a password or run a command.
 _LOOKUP = re.compile(
     r"""\b(?:lookup|query|q)\s*\(\s*['"](?!(?:ansible\.builtin\.)?(?:vars|template)['"])"""
+)
+# The variable that holds the names of bootstrap_os's task files for a host. If it is set, the facts _OF_SYSTEM are the
+# host's own, not stand-ins.
+_SYSTEM = "_k8n_system"
+_OF_SYSTEM = re.compile(
+    r"""\bansible_(?:(?:facts\.)?(?:os_family|distribution)\b|facts\[['"](?:os_family|distribution)['"]\])"""
 )
 _NODES = {"kube_control_plane", "kube_node", "calico_rr"}
 _OF_OTHERS = dict.fromkeys(("main_ip", "main_access_ip", "container_manager"), UNKNOWN)
@@ -72,6 +80,22 @@ def prepared(index: Index, values: Values) -> Values:
         }
 
     return values.edited(edit)
+
+
+def on_system(values: Values, release: Mapping[str, str], distribution: str) -> Values:
+    """Return the variables of a host with this os-release, so that conditions on its distribution are decided."""
+    facts = {
+        "distribution": distribution,
+        "os_family": Distribution.OS_FAMILY.get(distribution, distribution),
+    }
+    names = (release["ID"], f"{release['ID']}-{release.get('VARIANT_ID')}")
+    return values.beside(
+        {
+            **{f"ansible_{name}": value for name, value in facts.items()},
+            "ansible_facts": {**values.raw("ansible_facts"), **facts},
+            _SYSTEM: [f"{name}.yml" for name in names],
+        }
+    )
 
 
 def has_lookup(value: object) -> bool:
@@ -158,6 +182,12 @@ class Conditions:
             for name in values.read_by([template])
         )
 
+    def is_decided(self, template: str) -> bool:
+        """Like is_known(), but the template may also read the host's distribution, if on_system() has set it."""
+        return self.is_known(
+            _OF_SYSTEM.sub("''", template) if self._values.raw(_SYSTEM) else template
+        )
+
     def _answers(self, scope: Scope, local: AbstractSet[str]) -> Iterator[bool | None]:
         for condition in conditions(scope.entry):
             template = as_template(condition)
@@ -168,13 +198,16 @@ class Conditions:
                 continue
             yield (
                 self._values.holds(condition)
-                if self.is_known(template) and not names & local
+                if self.is_decided(template) and not names & local
                 else None
             )
         if scope.template:
             yield self._is_chosen(scope)
 
     def _is_chosen(self, scope: Scope) -> bool | None:
+        files = self._values.raw(_SYSTEM)
+        if files and "os_release_dict" in str(scope.entry.get("with_first_found")):
+            return None if scope.choice in files else False
         values = self._values.beside(as_templates(scope.entry.get("vars", {})))
         items = loop_items(scope.entry, values) if is_loop(scope.entry) else [None]
         if items is None or not self.is_known(scope.template, values):

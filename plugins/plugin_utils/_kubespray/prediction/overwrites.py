@@ -184,7 +184,7 @@ class Templates:
         """Yield the edits. `files` comes from the drift check, and `texts` from settings_probe."""
         for path in self._now:
             is_whole = any(self.tasks[path] is task for task in self._whole)
-            live = dict(map(_unquoted, () if is_whole else files.get(path, {}).items()))
+            live = dict(map(unquoted, () if is_whole else files.get(path, {}).items()))
             for name, value in live.items():
                 edit = Edit(path, name, value, self._written(path, name))
                 if not self._survives(edit) and not any(
@@ -290,7 +290,7 @@ def _is_hidden(name: str, value: str) -> bool:
     )
 
 
-def _unquoted(entry: Entry) -> Entry:
+def unquoted(entry: Entry) -> Entry:
     """Strip the YAML quotes from a static pod's flag.
 
     kubeadm quotes flags such as --bind-address=::, and the entries stored in .k8n/hosts.json include the quotes.

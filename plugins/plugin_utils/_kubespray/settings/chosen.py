@@ -22,7 +22,7 @@ from typing import Any
 
 from ansible import constants as C
 
-from ..._ansible import without_facts
+from ..._ansible import renderings, without_facts
 from ..._text import secrets
 from ..._text.outside import OutsideError, bounded, show
 from .. import variable_names
@@ -139,6 +139,11 @@ class Chosen:
         return hashlib.sha256(text.encode()).hexdigest()[:_LENGTH]
 
     @property
+    def directory(self) -> Path | None:
+        """The inventory directory, or None if the inventory is not a file."""
+        return Path(self._folder) if self._folder else None
+
+    @property
     def digests(self) -> Digests:
         """The digests of all variables that the user has set, by host."""
         return {host: digests for host, (_values, digests) in self._found.items()}
@@ -153,12 +158,21 @@ class Chosen:
             # A new host has no earlier values, so nothing has changed for it.
             was = before.get(host, now)
             for name in filter(self._counts, {**was, **now}):
-                new = now.get(name) or self.digest(values.get(name))
-                if new != (
-                    was.get(name) or self.digest(values.evaluate(self._variables.default(name)))
-                ):
+                if name in was and was[name] == now.get(name):
+                    continue
+                new = {now.get(name), *self._renderings(values, values.raw(name))}
+                old = [was[name]] if name in was else self._renderings(values, self.default(name))
+                if new.isdisjoint(old):
                     found.setdefault(name, []).append(host)
         return found
+
+    def _renderings(self, values: Values, written: object) -> list[str]:
+        """Return the digests of a value as this ansible-core renders it, and as 2.18 may have recorded it."""
+        value = values.evaluate(written)
+        try:
+            return [self.digest(value), self.digest(renderings.before_2_19(written, value))]
+        except RecursionError:
+            return [self.digest(value)]
 
     def own(self, host: str) -> dict[str, Any]:
         """The variables that the user has set for a host, before templating."""

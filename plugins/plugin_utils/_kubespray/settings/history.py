@@ -22,7 +22,7 @@ from ..._text.outside import OutsideError, bounded, show
 from ..._text.words import some
 from . import disclosure
 from .chosen import Chosen, Digests
-from .recorded import STATE, Recorded
+from .recorded import STATE, Recorded, Tables
 
 _LONGEST = 10**6
 _KEYED = "hmac:"
@@ -171,8 +171,11 @@ class History:
             digest, "true" if digest == self.chosen.digest(True) else None
         )
 
-    def text(self, hosts: Digests, installed: bool) -> str:
-        """Return the content of settings.json for these digests. `installed` is true after a full Kubespray run."""
+    def text(self, hosts: Digests, installed: bool, edits: Tables | None = None) -> str:
+        """Return the content of settings.json for these digests. `installed` is true after a full Kubespray run.
+
+        `edits` replaces the recorded manual edits.
+        """
         values: dict[str, dict[str, str]] = {}
         sources: dict[str, dict[str, str]] = {}
         examples = {
@@ -195,7 +198,11 @@ class History:
                 if entry is not None:
                     table.setdefault(name, {})[digest] = entry
         untracked = [] if installed else [host for host in self.recorded.untracked if host in hosts]
-        return STATE.dumps(Recorded(hosts, values, sources, untracked)._asdict())
+        content = Recorded(
+            hosts, values, sources, untracked, self.recorded.edits if edits is None else edits
+        )._asdict()
+        # Omit an empty table of edits, so that the committed file of a cluster without edits does not change.
+        return STATE.dumps({key: each for key, each in content.items() if each or key != "edits"})
 
 
 def _as_default(value: str | None) -> str:

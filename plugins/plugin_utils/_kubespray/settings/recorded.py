@@ -25,13 +25,15 @@ class Recorded(NamedTuple):
 
     `hosts` maps host and variable to a digest, which is an HMAC for a secret. `values` (as JSON) and `sources` are
     keyed by variable and digest, so each is stored once for any number of hosts. `untracked` lists the hosts recorded
-    in format version 1, which omitted secrets.
+    in format version 1, which omitted secrets. `edits` maps a Kubespray release and a host to the digests of the names
+    of the manual edits that adopt found with that release.
     """
 
     hosts: Tables
     values: Tables
     sources: Tables
     untracked: Sequence[str]
+    edits: Tables = {}  # noqa: RUF012 - never changed, and json cannot write a MappingProxyType
 
 
 def _parse(data: Mapping[str, Any]) -> Recorded:
@@ -39,7 +41,11 @@ def _parse(data: Mapping[str, Any]) -> Recorded:
     if data["version"] == 1:
         return Recorded(hosts, {}, {}, sorted(hosts))
     return Recorded(
-        hosts, tables(data["values"]), tables(data["sources"]), [*map(str, data["untracked"])]
+        hosts,
+        tables(data["values"]),
+        tables(data["sources"]),
+        [*map(str, data["untracked"])],
+        tables(data.get("edits", {})),
     )
 
 

@@ -9,8 +9,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from types import MappingProxyType
+from typing import Any
 
 from ..._kubespray.index.tasks import playbook
 from ..._kubespray.prediction import destructive, usage
@@ -19,26 +21,38 @@ from ..._kubespray.reach import Roles
 from ..._kubespray.settings.history import History
 from ..._live.cluster import Cluster
 from ..step import Step
+from . import systems
 
 
 def described(
-    steps: Sequence[Step], history: History, changed: Sequence[str], cluster: Cluster
+    steps: Sequence[Step],
+    history: History,
+    changed: Sequence[str],
+    cluster: Cluster,
+    observed: Mapping[str, Any] = MappingProxyType({}),
 ) -> tuple[Step, ...]:
     """Return the steps with their deletions and restarts added to `effects`. Raises KubesprayError.
 
-    `changed` lists the changed variables. Task conditions are evaluated for the first control plane host.
+    `changed` lists the changed variables. Task conditions are evaluated with the variables of the first control plane
+    host, for each distribution in `observed`, the results of settings_probe.
     """
     if not any(step.configures_cluster for step in steps):
         return tuple(steps)
     roles = Roles(history.root)
     readers = {task.source for task in usage.readers(roles, {*changed})}
     values = prepared(roles.index, history.values(cluster.control_plane[0]))
-    conditions = Conditions(roles.index, values, {"group_names", "upgrade_cluster_setup"})
+    variants = [
+        Conditions(roles.index, each, {"group_names", "upgrade_cluster_setup"})
+        for each in systems.variants(values, history.digests, observed)
+    ]
 
     def extended(step: Step) -> Step:
         tags = {*step.tags.split(",")} - {""}
-        found = destructive.announcements(
-            playbook(roles.index, step.playbook), tags, readers, conditions
+        tasks = playbook(roles.index, step.playbook)
+        found = (
+            line
+            for each in variants
+            for line in destructive.announcements(tasks, tags, readers, each)
         )
         return replace(step, effects=tuple(dict.fromkeys((*step.effects, *found))))
 

@@ -35,7 +35,8 @@ from ..differences.changes import UPGRADE_SETUP
 from ..messages import Refusal
 from ..options import CONFIRM
 from ..step import Step
-from . import unchecked
+from . import systems, unchecked
+from .provenance import Provenance
 
 NAME = "manual_edits"
 # The maximum number of groups of hosts to compare or list. Hosts with identical variables or edits form one group.
@@ -58,6 +59,8 @@ class Overwritten(NamedTuple):
     hosts: Sequence[str] = ()
     # The lines about the other files and objects that the run may write.
     unchecked: Sequence[str] = ()
+    # The edits of each host's files.
+    edits: Mapping[str, Sequence[Edit]] = MappingProxyType({})
 
     def refusals(self, confirmed: Collection[str]) -> Iterator[Refusal]:
         if self.hosts and NAME not in confirmed:
@@ -94,7 +97,10 @@ def files_to_read(history: History) -> list[dict[str, list[str]]]:
     return [
         {
             "hosts": hosts,
-            "paths": [*whole_files.paths(index, prepared(index, history.values(hosts[0])))],
+            "paths": [
+                *whole_files.paths(index, prepared(index, history.values(hosts[0]))),
+                systems.OS_RELEASE,
+            ],
         }
         for hosts in [*alike.values()][:_MAX_GROUPS]
     ]
@@ -119,7 +125,9 @@ def find(
         groups.setdefault((id(history.values(host)), str(old)), (old, []))[1].append(host)
     if not groups:
         return Overwritten()
-    roles, found = Roles(history.root), _Found()
+    # adopt compares the hosts with the installed release, whichever one is recorded.
+    provenance = Provenance.read(history) if steps else None
+    roles, found = Roles(history.root), _Found(provenance)
     addons = {host: each["addons"] for host, each in observed.items() if "addons" in (each or ())}
     reader = next((host for host in addons if fits(addons[host], SETTINGS)), "")
     if addons and not reader:
@@ -136,14 +144,18 @@ def find(
         for host in hosts:
             found.add_files(templates, files[host], texts[host], hidden, host, steps)
         compared = set.intersection(*map(templates.compared, texts.values()))
-        found.written |= {*unchecked.find(roles, history.values(hosts[0]), hosts, steps)} - compared
+        variants = systems.variants(history.values(hosts[0]), hosts, observed)
+        found.written |= {*unchecked.find(roles, variants, hosts, steps)} - compared
         if reader in hosts:
             objects = Objects(roles.index, predictor.values, partial(_is_run, steps, reader))
             if old:
                 objects.accept(predictor.with_old(old))
             found.add_objects(objects, drift.by_place(addons[reader]), hidden, upgrades)
     return Overwritten(
-        [*found.lines(_beyond_limit(groups.values()))], found.certain, [*found.unchecked()]
+        [*found.lines(_beyond_limit(groups.values()))],
+        found.certain,
+        [*found.unchecked()],
+        found.edits,
     )
 
 
@@ -163,7 +175,11 @@ class _Found:
     difference.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, provenance: Provenance | None) -> None:
+        self._provenance = provenance
+        # The names of the entries that the installed release removes or replaces, by path.
+        self._of_release: dict[str, dict[str, None]] = {}
+        self.edits: dict[str, Sequence[Edit]] = {}
         self.certain: list[str] = []
         self.unpredicted: set[str] = set()
         # The files and objects that the run may write, without the compared files.
@@ -182,11 +198,13 @@ class _Found:
     ) -> None:
         self.unpredicted.update(templates.unpredicted(live))
         tasks = templates.tasks
-        if edits := tuple(
+        differing = [
             each
             for each in templates.edits(live, texts)
             if _is_run(steps, host, tasks[each.path], bool(each.component))
-        ):
+        ]
+        if edits := self._manual(differing, host, live, templates, texts):
+            self.edits[host] = edits
             self._alike.setdefault(edits, (templates, texts, []))[2].append(host)
         # Count the host as certainly edited only for an entry with a value. A missing entry may just be a setting that
         # was never applied.
@@ -196,9 +214,8 @@ class _Found:
     def add_objects(self, objects: Objects, live: Files, hidden: Set[str], upgrades: bool) -> None:
         self.unpredicted.update(objects.unpredicted(live))
         self._compared_objects = objects.compared({})
-        if edits := tuple(
-            each for each in objects.edits(live) if not (upgrades and each.key == "image")
-        ):
+        differing = [each for each in objects.edits(live) if not (upgrades and each.key == "image")]
+        if edits := self._manual(differing, _ADDONS, live, objects, {}):
             self._alike[edits] = (objects, {}, [_ADDONS])
         if any(
             EDITED in live[each.path] and not objects.tasks[each.path].reads(hidden)
@@ -206,11 +223,31 @@ class _Found:
         ):
             self.certain.append(_ADDONS)
 
+    def _manual(
+        self, differing: Sequence[Edit], host: str, live: Files, templates: Templates, texts: Texts
+    ) -> tuple[Edit, ...]:
+        """Return the manual edits among the differences, and note the others as changes of the release."""
+        if self._provenance is None:
+            return tuple(differing)
+        manual = {each: self._provenance.is_manual(host, each, live) for each in differing}
+        # Without evidence, count a difference as an edit if a variable can keep it, so that the advice is not lost.
+        if undecided := [each for each in differing if manual[each] is None and each.value]:
+            manual |= dict.fromkeys(keeping.variables(templates, undecided, texts)[1], True)
+        for each in differing:
+            # An entry that the release adds overwrites nothing.
+            if each.value and not manual[each]:
+                self._of_release.setdefault(each.path, {})[each.name] = None
+        return tuple(each for each in differing if manual[each])
+
     def lines(self, uncompared: Sequence[str]) -> Iterator[str]:
         for edits, each in [*self._alike.items()][:_MAX_GROUPS]:
             yield from _lines(edits, *each)
         if rest := [*uncompared, *_beyond_limit(self._alike.values())]:
             yield f"\nManual edits are not listed for {some(rest)}: the limit is {_MAX_GROUPS} kinds of host."
+        if self._of_release:
+            yield "\nThe new Kubespray release changes or removes these entries; no manual edit of them is known:"
+            for path, names in sorted(self._of_release.items()):
+                yield "   " + printable(f"{path}: {some(names, _MAX_LISTED)}", _MAX_TEXT)
         if self.unpredicted:
             yield f"\nNot checked for manual edits: {some(sorted(map(printable, self.unpredicted)))}."
 

@@ -26,9 +26,9 @@ _WIDTH = 110
 
 
 def find(
-    roles: Roles, values: Values, hosts: Sequence[str], steps: Sequence[Step] | None
+    roles: Roles, variants: Sequence[Values], hosts: Sequence[str], steps: Sequence[Step] | None
 ) -> Iterator[str]:
-    """Yield the paths and objects that `steps` may write on hosts with these variables. None stands for any run."""
+    """Yield the paths and objects that `steps` may write on hosts with one of `variants`. None stands for any run."""
     tags = [
         step.tags
         for step in steps or ()
@@ -38,9 +38,9 @@ def find(
     if steps is not None and not tags:
         return
     written = writes.find(
-        roles, [values], {*",".join(tags).split(",")} if tags and all(tags) else set()
+        roles, variants, {*",".join(tags).split(",")} if tags and all(tags) else set()
     )
-    manifests = static_pods.paths(values)
+    manifests = static_pods.paths(variants[0])
     for pattern in written.patterns:
         yield from fnmatch.filter(manifests, pattern) or [pattern]
     yield from written.objects

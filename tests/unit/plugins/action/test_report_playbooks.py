@@ -114,6 +114,7 @@ def test_preflight_applies_k8n_checks_per_host_and_the_first_hosts_values_cluste
         "etcd_not_pinned": "warn",
         # These checks are unknown because Kubespray is not installed.
         "kube_version_unknown": "unknown",
+        "kube_version_end_of_life": "unknown",
         "registry_invalid": "unknown",
         "download_url_invalid": "unknown",
         "proxy_invalid": "unknown",

@@ -90,7 +90,12 @@ def test_previously_deployed_and_run_time_computed_values_are_not_reported_as_ed
         "cgroupDriver": "cgroupfs",
         "systemCgroups": "/system.slice",
     }
-    files = {"one": {KUBELET: kubelet, API: {"--secure-port": "6443", "--apiserver-count": "3"}}}
+    files = {
+        "one": {
+            KUBELET: kubelet,
+            API: {"--secure-port": "6443", "--etcd-servers": "https://a:2379"},
+        }
+    }
     assert not manual_edits.find(history({"kubelet_max_pods": 99}, {}), files).lines
 
 

@@ -606,7 +606,7 @@ def test_kube_version_check_is_inconclusive_if_the_requested_or_supported_versio
 ) -> None:
     judged = wrong.judge([], {}, found)
 
-    assert [each.id for each in judged.unknown] == ["kube_version_unknown"]
+    assert "kube_version_unknown" in [each.id for each in judged.unknown]
     assert judged.problems == []
 
 
