@@ -19,6 +19,7 @@
         msg: >-
           The run cannot continue without
           {{ ansible_play_hosts_all | difference(ansible_play_hosts) | sort | join(', ') }}.
-          Correct the error of each host above, then run the playbook again.
+          Ansible leaves a host out after an error on it, and also after an error on another host of its play that
+          Kubespray has retried. Correct any error above that remains, then run the playbook again.
       when: ansible_play_hosts | length < ansible_play_hosts_all | length
       run_once: true

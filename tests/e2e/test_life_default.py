@@ -30,8 +30,9 @@ from stages import (
 STAGES = [
     Stage(installation.up, checkpoint=True),
     Stage(settings.manual_edits, branch=True),
-    Stage(settings.kubelet_setting_in_waves, branch=True),
-    Stage(control_plane.failed_joins, branch=True),
+    Stage(settings.kubelet_setting_in_waves),
+    Stage(control_plane.failed_join),
+    Stage(recovery.restore_latest, branch=True),
     Stage(encryption.encrypt, checkpoint=True),
     Stage(encryption.old_snapshot_and_saved_key, branch=True),
     Stage(encryption.old_snapshot_without_the_key, branch=True),

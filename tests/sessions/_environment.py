@@ -67,6 +67,8 @@ def ansible_environment() -> dict[str, str]:
     return {
         "ANSIBLE_COLLECTIONS_PATH": COLLECTIONS_PATH,
         "ANSIBLE_HOME": str(ROOT / ".cache" / "ansible"),
+        # Keep preflight's findings independent of the date.
+        "K8N_END_OF_LIFE_DATE": "2026-01-01",
         # Ansible also finds collections in PYTHONPATH, so leave Kubespray out: some tests need it to be missing.
         "PYTHONPATH": str(this_collection_alone()),
     }

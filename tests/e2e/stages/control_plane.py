@@ -8,19 +8,22 @@ from __future__ import annotations
 
 from _cluster import APPLY, KUBESPRAY, assert_etcd_healthy, well
 from _default import ADDRESSES, FIRST, OFFLINE, SPARE
-from _drill import steps
+from _drill import resume_command, steps
 from _fixes import printed
 from _kubernetes import items, settles
 
 DATA = "/var/lib/etcd/member"
-JOINS = "pgrep -f 'kubeadm [j]oin'"
+# Places a file among the etcd member's data when kubeadm join starts, and kills it once it has configured the kubelet.
+KILL = (
+    f"until pgrep -f 'kubeadm [j]oin'; do sleep 0.2; done; touch {DATA}/witness; "
+    "until test -e /var/lib/kubelet/config.yaml; do sleep 0.05; done; pkill -KILL kubeadm"
+)
 
 
-def failed_joins(cluster):
-    """The join of a host that is already an etcd member fails twice. No kubeadm reset may delete the member's data.
+def failed_join(cluster):
+    """The join of a host that is already an etcd member fails after the kubelet has started.
 
-    The first failure comes after the kubelet has started, and needs the printed reset. The second comes at once, and
-    Kubespray's own retry succeeds.
+    Neither Kubespray's kubeadm reset nor the printed one may delete the member's data.
     """
     cluster.listed(ADDRESSES)
     well(cluster.paste(f"ansible-playbook k8n.cluster.init -e k8n_dir=. {OFFLINE}"))
@@ -29,32 +32,22 @@ def failed_joins(cluster):
     cluster.sets("etcd", ADDRESSES)
     assert steps(cluster) == [("join", SPARE)]
 
-    _kill_the_join(cluster, "test -e /var/lib/kubelet/config.yaml")
+    cluster.said(SPARE, f"cat > /run/kill.sh << 'END'\n{KILL}\nEND\nsystemd-run sh /run/kill.sh")
     failed = cluster.run(*APPLY)
     cluster.said(SPARE, f"test -e {DATA}/witness")
     assert failed.code == 2, failed.output[-5000:]
 
     for command in (KUBESPRAY, APPLY):
         refused = cluster.run(*command)
-        assert (refused.code, refused.kubespray_began()) == (2, False), refused.output[-5000:]
+        assert refused.code == 2, refused.output[-5000:]
+        assert not any(
+            each.changed and "/roles/kubernetes/" in each.place for each in refused.results
+        )
         (reset,) = {each.line for each in printed(refused.output) if "kubeadm reset" in each.line}
     cluster.run_printed(SPARE, reset)
 
-    _kill_the_join(cluster, "true")
-    assert steps(cluster)
-    ran = cluster.run(*APPLY)
-    well(ran)
-    assert any("(1st try)" in each.task and each.state == "fails" for each in ran.results)
+    well(cluster.paste(resume_command(failed.output)))
     cluster.said(SPARE, f"rm {DATA}/witness && systemctl restart etcd")
     assert settles(lambda: assert_etcd_healthy(cluster, [*cluster.hosts]) is None)
     nodes = items(cluster, "nodes -l node-role.kubernetes.io/control-plane")
     assert {each["metadata"]["name"] for each in nodes} == {FIRST, SPARE}
-
-
-def _kill_the_join(cluster, condition):
-    """Kill the next kubeadm join once `condition` holds, after placing a file among the etcd member's data."""
-    script = (
-        f"until {JOINS}; do sleep 0.2; done; touch {DATA}/witness; "
-        f"until {condition}; do sleep 0.05; done; pkill -KILL kubeadm"
-    )
-    cluster.said(SPARE, f"cat > /run/kill.sh << 'END'\n{script}\nEND\nsystemd-run sh /run/kill.sh")

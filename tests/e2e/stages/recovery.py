@@ -137,6 +137,13 @@ def damaged_database(cluster):
         assert [name for name, _ran in follow_advice(cluster)] == ["plan"]
 
 
+def restore_latest(cluster):
+    well(cluster.run(*SNAPSHOT))
+    kubectl(cluster, "create configmap after-the-snapshot")
+    carry_out(cluster, "ansible-playbook k8n.cluster.restore -b -K -e k8n_snapshot=latest")
+    assert "after-the-snapshot" not in kubectl(cluster, "get configmaps")
+
+
 def restore_in_place(cluster):
     _restore_snapshot_of(cluster, "0.3.0", "9cedc249")
 

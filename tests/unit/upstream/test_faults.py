@@ -229,7 +229,8 @@ def test_no_kubeadm_reset_runs_on_a_member_of_a_standalone_etcd(version, release
         if "kubeadm reset" in str(task.get("command") or task.get("shell"))
     ]
     assert resets
-    more = f"[kube_control_plane]\nc\n[all:vars]\nansible_connection=local\nansible_python_interpreter={sys.executable}"
+    local = f"ansible_connection=local\nansible_python_interpreter={sys.executable}"
+    more = f"[kube_control_plane]\nc\n[all:vars]\n{local}"
     met = faults.met(root, ["cluster"], *inventory_of(root, tmp_path, {}, more))
     play = {"hosts": "a,c", "gather_facts": False, "vars": {"etcd_deployment_type": "host"}, "tasks": resets}  # fmt: skip
     (tmp_path / "play.yml").write_text(json.dumps([play]))

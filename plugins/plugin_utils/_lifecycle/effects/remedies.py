@@ -35,7 +35,7 @@ _LOCAL_BALANCER = re.compile(r".*/manifests/(nginx-proxy|haproxy)\.yml")
 _STATELESS = frozenset(
     {
         "APIService", "ClusterRole", "ClusterRoleBinding", "ConfigMap", "DaemonSet", "Deployment", "Endpoints",
-        "PodDisruptionBudget", "Role", "RoleBinding", "Service", "ServiceAccount",
+        "EndpointSlice", "PodDisruptionBudget", "Role", "RoleBinding", "Service", "ServiceAccount",
     }
 )  # fmt: skip
 # Matches the add-ons that running pods depend on. apply never deletes their objects.

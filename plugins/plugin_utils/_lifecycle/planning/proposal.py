@@ -165,7 +165,7 @@ def _with_settings(made: model.Plan, view: View) -> model.Plan:
     )
     steps, names = made.steps, [*settings.changed.reached]
     if settings.history:
-        steps = disruption.described(steps, settings.history, names, view.cluster)
+        steps = disruption.described(steps, settings.history, names, view.cluster, view.observed)
     # Follow-up actions, such as restarts, need all hosts, so omit them from an upgrade that skips dead workers.
     if not (view.release and view.given.dead):
         steps = view.effects.attach(steps, names)
