@@ -28,7 +28,7 @@ from ..step import Step
 _FILE = "roles/network_plugin/calico/tasks/check.yml"
 _PLAYBOOKS = ("cluster", "upgrade_cluster", "scale")
 _GET_POOL = re.compile(r"calicoctl\.sh get ippool (.+) -o json", re.IGNORECASE)
-_COMPARISON = re.compile(r"\.spec\.(\w+)[ |\w]*== (\(?(\w+).*)")
+_COMPARISON = re.compile(r"\.spec\.(\w+)[^=]*== (\(?(\w+).*)")
 _MINIMUM = re.compile(r"is version\((\w+),")
 
 
@@ -106,7 +106,13 @@ def _failures(index: Index, values: Values, live: Mapping[str, Any]) -> Iterator
         elif "assert" in task.entry:
             bound = values.beside(facts)
             for condition in conditions({"when": task.entry["assert"].get("that")}):
-                if words_of(condition) & facts.keys() and bound.holds(condition) is False:
+                holds = bound.holds(condition) if words_of(condition) & facts.keys() else True
+                if holds is None:
+                    unknown = (
+                        f"Kubespray's assertion on Calico could not be evaluated: {condition}."
+                    )
+                    yield _Failure(task, unknown, "Kubespray evaluates it during the run.", False)
+                elif not holds:
                     stops = bool(bound.holds(conditions(task.entry)))
                     yield _Failure(task, *_explained(condition, values, pool, spec, live), stops)
 

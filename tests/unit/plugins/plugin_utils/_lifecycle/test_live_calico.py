@@ -20,6 +20,28 @@ pytestmark = needs_kubespray
 POOL = {"blockSize": 26, "cidr": "10.233.64.0/18", "ipipMode": "Never", "vxlanMode": "Always"}
 
 
+def replace_filter(monkeypatch, replacement):
+    real = calico.conditions
+
+    def mock(entry):
+        return [each.replace("ansible.utils.ipaddr('net')", replacement) for each in real(entry)]
+
+    monkeypatch.setattr(calico, "conditions", mock)
+
+
+@pytest.fixture(autouse=True)
+def _mock_ipaddr(monkeypatch):
+    """The unit tests have no ansible.utils. Its filter leaves a network in normal form unchanged."""
+    replace_filter(monkeypatch, "string")
+
+
+def test_assertion_that_cannot_be_evaluated_does_not_count_as_passed(monkeypatch):
+    monkeypatch.undo()
+    replace_filter(monkeypatch, "missing_filter")
+    (line,) = find({}).lines
+    assert "could not be evaluated" in line
+
+
 def find(changed, steps=None, name="default-pool", version=None, **variables):
     live = {"pools": {"default-pool": POOL, name: POOL | changed}, "version": version}
     return calico.find(history(variables, variables), "one", {"one": {"calico": live}}, steps)

@@ -170,7 +170,7 @@ def test_tag_that_differs_from_the_pinned_commit_is_rejected(tmp_path: Path, is_
         make(tmp_path, f"v3@{'4' * 40}")
     assert list(caught.value.mistakes) == [
         f"kubespray_version: the tag v3 of {collection.SOURCE} points to commit {'3' * 40}, not {'4' * 40}. The tag "
-        "or branch was moved, or this is the wrong repository. Review the difference before you accept it: "
+        "was moved, or this is the wrong repository. Review the difference before you accept it: "
         f"kubespray_version=v3@{'3' * 40}."
     ]
 
