@@ -533,7 +533,7 @@ def bench(session: nox.Session) -> None:
         "many": [
             "control_node/bench.py",
             f"{many} --only bde",
-            f"{many} --only bd --release v2.32.0",
+            f"{many} --only bd --release v2.31.0",
         ],
     }
     names = session.posargs or ["changes"]

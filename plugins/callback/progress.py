@@ -238,7 +238,7 @@ class CallbackModule(CallbackBase):
         self._write("v2_runner_item_on_failed", result)
 
     def v2_runner_item_on_skipped(self, result: Any) -> None:
-        self._write("v2_runner_item_on_skipped", result, echo=self._verbose())
+        """Log nothing: Kubespray loops over the lines of kubeadm's output, one of which is the certificate key."""
 
     def v2_runner_retry(self, result: Any) -> None:
         self._run.retried(result, self.host_label(result))

@@ -5,48 +5,24 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Mask secrets in text from hosts and logs: the values that this run knows, and anything that looks like a secret."""
+"""Collect the secret values that a run knows, for its mask."""
 
 from __future__ import annotations
 
-import base64
-import json
-import re
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
-from urllib.parse import quote
 
 from ansible import context
 from ansible.errors import AnsibleError
 
 from .._ansible.settled import Settled
 from .._text import secrets
+from .._text.mask import Mask
 from .._text.outside import MOST_DEPTH, OutsideError, is_vaulted, read_bytes
 
-# A shorter value would also match harmless text.
-_SHORTEST = 4
 _VAULT = b"$ANSIBLE_VAULT"
-
-
-class Mask:
-    """A function that replaces the secrets in a text with HIDDEN."""
-
-    def __init__(self, values: Iterable[str] = ()) -> None:
-        forms = {form for each in values for form in _forms(each) if len(form) >= _SHORTEST}
-        # Whole words only, so that a password such as "admin" does not damage "administrator".
-        known = (
-            rf"(?<![A-Za-z0-9]){re.escape(each)}(?![A-Za-z0-9])"
-            if len(each) < 8
-            else re.escape(each)
-            for each in sorted(forms, key=len, reverse=True)
-        )
-        self._known = re.compile("|".join(known)) if forms else None
-
-    def __call__(self, text: str) -> str:
-        text = secrets.masked(text)
-        return self._known.sub(secrets.HIDDEN, text) if self._known else text
 
 
 def of_hosts(
@@ -72,9 +48,10 @@ def of_hosts(
     files = [*given]
     for directory in map(Path, filter(None, directories)):
         files += [*directory.glob("group_vars/**/*"), *directory.glob("host_vars/**/*")]
-        found.update(
-            _text(path).decode(errors="replace").strip() for path in directory.glob("credentials/*")
-        )
+        for path in directory.glob("credentials/*"):
+            text = _text(path).decode(errors="replace").strip()
+            # Kubespray uses the certificate key in lower case.
+            found.update((text, text.lower()))
     for path in files:
         if _text(path).startswith(_VAULT):
             with suppress(AnsibleError):
@@ -108,15 +85,3 @@ def _values(name: str, value: object, is_secret: bool = False, depth: int = 0) -
         is_path = name.endswith(("_dir", "_file", "_path"))
         if is_secret or (secrets.in_name(name) and not is_path and "{{" not in text):
             yield text
-
-
-def _forms(value: str) -> Iterator[str]:
-    """Yield a secret as it may appear in a log: plain, line by line, in JSON, in a URL and in Base64."""
-    yield from (
-        value,
-        *map(str.strip, value.splitlines()),
-        json.dumps(value)[1:-1],
-        quote(value, safe=""),
-    )
-    if len(value) >= _SHORTEST:
-        yield base64.b64encode(value.encode(errors="replace")).decode()

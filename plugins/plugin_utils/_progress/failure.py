@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 
 from .._text.fixes import command_lines
 from .._text.lines import clip, printable, wrapped
+from .._text.mask import Mask
 from .._text.words import some
 from .causes.model import Known
 from .known import explain
@@ -110,6 +111,9 @@ def said(result: Mapping[str, Any], why: Sequence[str] = ()) -> tuple[str, ...]:
         last = exception.strip().splitlines()[-1]
         if last != _NO_TRACEBACK and not any(last in text for text in texts):
             texts.append(f"exception: {last}")
+    # Only a command's output is masked. Other results may be our own messages, whose advice must stay whole.
+    if result.keys() & {*_LABELLED}:
+        texts = [*map(Mask(), texts)]
     return tuple(line.rstrip() for text in texts for line in printable(text).strip().splitlines())
 
 

@@ -22,7 +22,7 @@ from pathlib import Path
 from ansible import constants as C
 
 from .._text.lines import printable
-from .masking import masked
+from .._text.mask import registered
 
 # The name of the environment variable that tells a child run the path of its parent's journal file, in which the two
 # exchange an Operation.
@@ -76,7 +76,7 @@ def of_parent() -> Path | None:
 def log(text: str) -> None:
     """Append `text` to the run's log file. Use it for messages that are not printed through Ansible's Display."""
     with suppress(OSError), open(Operation.read(own()).log, "a", encoding="utf-8") as file:
-        file.write(f"{masked(text)}\n")
+        file.write(f"{registered(text)}\n")
 
 
 def is_first(key: str) -> bool:
@@ -93,7 +93,7 @@ def note_cause(text: str) -> None:
     """Save the cause and fix of a failure that a task is about to report, for the progress callback's summary."""
     with suppress(OSError):
         own().with_suffix(".cause").write_text(
-            masked(printable(text)).strip(), encoding="utf-8", errors="replace"
+            registered(printable(text)).strip(), encoding="utf-8", errors="replace"
         )
 
 

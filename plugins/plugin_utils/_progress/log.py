@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from .._text.lines import printable
-from .masking import masked
+from .._text.mask import Mask, registered
 
 _STARS = 79
 
@@ -74,10 +74,10 @@ class Log:
         self._on_error = on_error
 
     def write(self, text: str) -> None:
-        """Append the text and a newline, with secrets masked."""
+        """Append the text and a newline."""
         if self._stream:
             try:
-                self._stream.write(f"{masked(text)}\n")
+                self._stream.write(f"{registered(text)}\n")
             except (OSError, ValueError) as exc:
                 self._stop(exc)
 
@@ -136,7 +136,7 @@ class LogDisplay:
         Ansible sends its recap twice, with `screen_only` and with `log_only`; honoring both flags avoids duplicates.
         """
         # Strip control characters, because the log may be viewed in a terminal too.
-        msg = printable(msg)
+        msg = Mask()(printable(msg))
         if not screen_only:
             self._log.write(msg)
         if self.echo and not log_only:

@@ -16,12 +16,12 @@ from pathlib import Path
 from typing import Any
 
 from .._text.lines import printable, short
+from .._text.mask import registered
 from . import failure, journal, line, notice, quiet, resume, summary, timings
 from .command import GENERATED
 from .count import Count, chosen, tasks_of
 from .family import Family
 from .included import INCLUDED, WITHOUT_DOWNLOADS
-from .masking import masked
 from .report import Report, has_rescue, once
 from .state import State
 
@@ -139,7 +139,7 @@ class Run:
         self._report.task_over()
         journal.take_cause()
         self.count.play_started(play._uuid)
-        self.state.play_started(masked(play.get_name().strip()))
+        self.state.play_started(registered(play.get_name().strip()))
         self._unannounced_play = self.state.play
         if not self._key:
             hosts = play.get_variable_manager().get_vars(play=play)["groups"].get("all", [])
@@ -165,7 +165,7 @@ class Run:
         """Handle the start of a task. With the `free` strategy, this is called once per host."""
         self._report.task_over()
         self._task_path = task.get_path() or ""
-        name = masked(task.get_name().strip())
+        name = registered(task.get_name().strip())
         self.state.task_started(
             task._uuid, f"handler {short(name)}" if handler else name, task.action in _PAUSE
         )

@@ -40,7 +40,9 @@ _SECRETS = tuple(
             r"(?s)()-----BEGIN [A-Z ]*PRIVATE KEY-----(?:.{0,20000}?-----END [A-Z ]*-----|[\w+/=\s\\]*)",
             # A JSON web token, a bootstrap token, an age key, and a PEM file in Base64.
             r"()\b(?:eyJ[\w-]{8,}\.[\w.-]+|[a-z0-9]{6}\.(?=[a-z]*\d)[a-z0-9]{16}\b|AGE-SECRET-KEY-\w+|LS0tLS1[\w+/=]+)",
-            r"(?i)(\b(?:bearer|authorization: *basic) +)[\w.~+/=-]{12,}",
+            r"(?i)(\b(?:bearer|authorization\W{1,8}basic) +)[\w.~+/=-]{12,}",
+            # The parameters with which cloud storage signs a URL.
+            r"(?i)([?&](?:[\w-]{1,20}[-_])?(?:sig|signature|hmac)=)[^\s&\"'\\]+",
             rf"(?i)(--[\w-]{{0,40}}(?:{_NAMES})(?:=| +|{_QUOTE}, *{_QUOTE}))[^\s\"'\\-][^\s\"'\\]*",
             rf"(?i)((?:{_NAMES})(?:{_QUOTE})? ?[:=] ?{_QUOTE})[^\"'\\\n]+",
             # Without quotes, require more than a plain word after a colon, which would match prose in errors.
@@ -49,7 +51,7 @@ _SECRETS = tuple(
     )
 )
 # kubeadm prints its certificate key on a line of its own. Digests and container IDs have the same form.
-_CERTIFICATE_KEY = re.compile(r"(?is)(certificate key.{0,40}?)\b[0-9a-f]{64}\b")
+_CERTIFICATE_KEY = re.compile(r"(?is)(certificate key.{0,200}?)\b[0-9a-f]{64}\b")
 
 
 def masked(text: str) -> str:

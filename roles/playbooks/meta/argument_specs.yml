@@ -23,8 +23,8 @@ argument_specs:
         - &version
           kubespray_version:
             description: >-
-              Tag or branch, optionally with C(@COMMIT); path of a checkout; or C(installed). The default is the newest
-              tested release; for C(upgrade_path), the newest release.
+              Tag or branch, optionally with C(@COMMIT); path of a checkout; or C(installed). The default is the release
+              in C(kubespray.cfg), or the default release for a new cluster; for C(upgrade_path), the newest release.
             type: str
       k8n_ara:
         description: Record runs with ARA.

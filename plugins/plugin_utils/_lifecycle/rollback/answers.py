@@ -13,8 +13,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..._live.shape import Maybe, fits
+from ..._text.mask import Mask
 from ..._text.outside import printable
-from ..._text.secrets import HIDDEN, without_url_secrets
 
 _FAILURES = [{"component": str, "state": str, "error": str}]
 _SHAPES = {
@@ -45,9 +45,9 @@ def masked(
 ) -> list[dict[str, str]]:
     """Return the records as printable text, with the secrets hidden in their messages."""
 
+    mask = Mask(secrets or ())
+
     def shown(key: str, text: str) -> str:
-        for secret in secrets or () if key in ("error", "message", "state") else ():
-            text = text.replace(secret, HIDDEN)
-        return printable(without_url_secrets(text), _MAX_TEXT)
+        return printable(mask(text) if key in ("error", "message", "state") else text, _MAX_TEXT)
 
     return [{key: shown(key, text) for key, text in each.items()} for each in records]

@@ -8,7 +8,7 @@ import time
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._evidence import records
-from ansible_collections.k8n.cluster.plugins.plugin_utils._evidence.masking import Mask
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.mask import Mask
 
 
 def record(kind, component, line, **more):

@@ -15,13 +15,13 @@ from pathlib import Path
 from types import SimpleNamespace as Made
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import masking
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.log import (
     Log,
     LogDisplay,
     folder,
     open_log,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text import mask
 
 NOON = 1795521600.0
 
@@ -32,7 +32,7 @@ def no_registered_secrets(monkeypatch):
 
     It would mask every vault value that other tests decrypted in this process, even a single digit.
     """
-    monkeypatch.setattr(masking, "mask_secrets", None)
+    monkeypatch.setattr(mask, "mask_secrets", None)
 
 
 def test_log_directory_prefers_option_then_config_then_working_directory(
