@@ -18,7 +18,7 @@ from functools import partial
 from typing import Any, Callable, Dict, Iterable, Iterator
 
 from .._cluster import pods, static_pod, system_objects
-from .._cluster.ask import BARE, ask, read
+from .._cluster.ask import BARE, AskError, ask, read
 from .._cluster.observation import Host
 from .._host import failures
 from .._rollback import exits
@@ -65,6 +65,8 @@ def collect(host: Host) -> list[Record]:
     def read_source(name: str) -> None:
         try:
             found[name] = [*sources[name]()][:_MAX_PER_SOURCE]
+        except AskError:
+            found[name] = [_record(UNREAD, "", name, "the request failed")]
         except Exception as exc:  # pylint: disable=broad-except  # The other sources are still useful.
             found[name] = [_record(UNREAD, "", name, failures.describe(exc))]
 

@@ -187,7 +187,7 @@ def _with_faults(made: model.Plan, view: View) -> model.Plan:
         return made
     playbooks = ["cluster" if isinstance(step, Install) else step.playbook for step in made.steps]
     met = {
-        name: faults.met(view.root, [name], view.groups, lambda host: view.variables.of_host(host))
+        name: faults.met(view.root, [name], view.groups, view.variables.of_host)
         for name in dict.fromkeys(playbooks)
     }
     if refusals := {key: way for each in met.values() for key, way in each.refusals.items()}:

@@ -130,7 +130,7 @@ def test_host_facts_cannot_select_the_audited_playbook(hostile: Site) -> None:
     [
         # Only plan looks for another run, because apply has the lock. So the message shows which of the two ran.
         ("plan", "Another run is changing this cluster."),
-        ("apply", "Cannot create a plan: no API server returned the node list."),
+        ("apply", "lacks what k8n.cluster needs"),
     ],
 )
 def test_host_facts_cannot_turn_plan_into_apply(hostile: Site, playbook: str, said: str) -> None:
