@@ -1,4 +1,6 @@
 ---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
 minor_changes:
   - Every playbook that runs Kubespray recognizes the known faults of the installed release in its source, and avoids
     them where it can. With v2.32.0, these include the failures with a plain ``/etc/resolv.conf``, with IPv6 and in an

@@ -1,4 +1,6 @@
 ---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
 minor_changes:
   - preflight - the check ``kube_version_end_of_life`` warns about a Kubernetes version that is past its end of life.
 bugfixes:
