@@ -12,7 +12,7 @@
     # The service to install if the host has none. systemd-timesyncd is a separate package only in the Debian family.
     _prepare_time_new: "{{ 'systemd-timesyncd' if __prepare_host.packages == 'apt-get' else 'chronyd' }}"
     _prepare_time_service: >-
-      {{ (_prepare_time_active + _prepare_time_installed + ['time_' ~ _prepare_time_new])
+      {{ [_prepare_time_active, _prepare_time_installed, 'time_' ~ _prepare_time_new] | flatten
          | first | replace('time_', '', 1) }}
   block:
     - name: Install a time service

@@ -23,6 +23,7 @@ from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 ACTION = "k8n.cluster.fail_with_fix"
 VARIABLES = {
     "inventory_hostname": "n1",
+    "__k8n_kubeadm": {},
     "bundle_serve_dir": "/a b",
     "prepare_python": True,
     "ansible_user": "admin",
