@@ -35,7 +35,16 @@ class CallbackModule(CallbackBase):
         self._noted = ""
 
     def set_play_context(self, play_context: Any) -> None:
-        self._run.play_started(play_context)
+        self._run.use_passwords(play_context)
+
+    def v2_playbook_on_play_start(self, play: Any) -> None:
+        self._run.play_started(play)
+
+    def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
+        # Kubespray loops over the output of kubeadm init, which has the bootstrap token and the certificate key.
+        # Other callbacks would print each line as an item.
+        if "kubeadm_init" in str(task.loop):
+            task.no_log = True
 
     def v2_runner_on_ok(self, result: Any) -> None:
         self._run.succeeded(result)

@@ -164,7 +164,7 @@ class CallbackModule(CallbackBase):
         self._write("v2_playbook_on_start", playbook)
 
     def set_play_context(self, play_context: Any) -> None:
-        self._failed.play_started(play_context)
+        self._failed.use_passwords(play_context)
 
     def _line(self, columns: int | None) -> str:
         return self._run.line(columns)
@@ -190,6 +190,7 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
         fix_paths.use(play)
+        self._failed.play_started(play)
         self._run.play_started(play)
         self._write("v2_playbook_on_play_start", play)
         self._log.flush()

@@ -19,7 +19,7 @@ from ansible.errors import AnsibleError
 
 from .._ansible.settled import Settled
 from .._text import secrets
-from .._text.mask import Mask
+from .._text.mask import Mask, remember
 from .._text.outside import MOST_DEPTH, OutsideError, is_vaulted, read_bytes
 
 _VAULT = b"$ANSIBLE_VAULT"
@@ -29,14 +29,32 @@ def of_hosts(
     loader: Any, hostvars: Any, hosts: Iterable[str], typed: Iterable[object] = ()
 ) -> Mask:
     """Return the mask for the variables of `hosts`, their vault and credential files, and the `typed` passwords."""
+    variables = ((hostvars.raw_get(host), Settled(hostvars[host])) for host in hosts)
+    return Mask(_known(loader, variables, typed))
+
+
+def start(play: Any, hosts: Iterable[Any], typed: Iterable[object]) -> None:
+    """Give every mask of this run the secrets of `hosts`. Render no template: a lookup may have side effects."""
+    manager = play.get_variable_manager()
+    written = (manager.get_vars(host=host, include_hostvars=False) for host in hosts)
+    # The first task reports a file that cannot be read.
+    with suppress(AnsibleError):
+        remember(_known(play.get_loader(), ((each, {}) for each in written), typed))
+
+
+def _known(
+    loader: Any,
+    variables: Iterable[tuple[Mapping[str, Any], Mapping[str, Any]]],
+    typed: Iterable[object],
+) -> set[str]:
+    """`variables` has those of each host, as written and as rendered."""
     found = {
         each.decode(errors="replace") if isinstance(each, bytes) else str(each)
         for each in typed
         if each
     }
     directories = set()
-    for host in hosts:
-        written, rendered = hostvars.raw_get(host), Settled(hostvars[host])
+    for written, rendered in variables:
         directories.add(written.get("inventory_dir"))
         for name, value in written.items():
             if not name.startswith(("_", "ansible_facts", "groups", "hostvars", "vars")):
@@ -56,7 +74,7 @@ def of_hosts(
         if _text(path).startswith(_VAULT):
             with suppress(AnsibleError):
                 found.update(_values("", loader.load_from_file(str(path.absolute())), True))
-    return Mask(found)
+    return found
 
 
 def _text(path: Path) -> bytes:

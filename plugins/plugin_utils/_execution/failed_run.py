@@ -71,9 +71,17 @@ class FailedRun:
         self._hosts: list[str] = []
         self._gathered: set[str] = set()
         self._typed: Mapping[str, Any] = {}
+        self._inventory: list[Any] | None = None
 
-    def play_started(self, play_context: Any) -> None:
+    def use_passwords(self, play_context: Any) -> None:
         self._typed = {"connection": play_context.password, "become": play_context.become_pass}
+
+    def play_started(self, play: Any) -> None:
+        """Collect the secrets for the mask, once for each inventory: up creates it while it runs."""
+        hosts = [*play.get_variable_manager()._inventory.hosts.values()]
+        if hosts != self._inventory:
+            self._inventory = hosts
+            masking.start(play, hosts, self._typed.values())
 
     def succeeded(self, result: Any) -> None:
         if result._task.action.endswith(("setup", "gather_facts")):
@@ -99,7 +107,7 @@ class FailedRun:
             self._first._host.name,
             printable(failed.get_name()),
             failed.get_path() or "",
-            failure.said(self._first._result),
+            failure.said(self._first._result, path=failed.get_path() or ""),
         )
         return failure.with_evidence(failure.cause("FAILED", found), explanation.evidence)
 

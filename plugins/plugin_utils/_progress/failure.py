@@ -24,6 +24,7 @@ from .._text.mask import Mask
 from .._text.words import some
 from .causes.model import Known
 from .known import explain
+from .quiet import of_kubespray
 
 INDENT = " " * 8
 # The result keys to show, in this order. The rest of the result is in the log.
@@ -79,10 +80,10 @@ def causes(error: Any) -> list[str]:
     return [message for message in messages if message not in _HEADINGS]
 
 
-def said(result: Mapping[str, Any], why: Sequence[str] = ()) -> tuple[str, ...]:
+def said(result: Mapping[str, Any], why: Sequence[str] = (), path: str = "") -> tuple[str, ...]:
     """Return the module's full output as lines, plus the messages in `why` that it does not already contain.
 
-    For a result censored by no_log, return only the notice.
+    For a result censored by no_log, return only the notice. `path` is the file of the task.
     """
     if "censored" in result:
         return (printable(str(result["censored"])),)
@@ -111,8 +112,8 @@ def said(result: Mapping[str, Any], why: Sequence[str] = ()) -> tuple[str, ...]:
         last = exception.strip().splitlines()[-1]
         if last != _NO_TRACEBACK and not any(last in text for text in texts):
             texts.append(f"exception: {last}")
-    # Only a command's output is masked. Other results may be our own messages, whose advice must stay whole.
-    if result.keys() & {*_LABELLED}:
+    # Other results may be our own messages, whose advice must stay whole.
+    if result.keys() & {*_LABELLED} or of_kubespray(path):
         texts = [*map(Mask(), texts)]
     return tuple(line.rstrip() for text in texts for line in printable(text).strip().splitlines())
 

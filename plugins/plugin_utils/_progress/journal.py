@@ -22,7 +22,7 @@ from pathlib import Path
 from ansible import constants as C
 
 from .._text.lines import printable
-from .._text.mask import registered
+from .._text.mask import Mask, registered
 
 # The name of the environment variable that tells a child run the path of its parent's journal file, in which the two
 # exchange an Operation.
@@ -76,7 +76,7 @@ def of_parent() -> Path | None:
 def log(text: str) -> None:
     """Append `text` to the run's log file. Use it for messages that are not printed through Ansible's Display."""
     with suppress(OSError), open(Operation.read(own()).log, "a", encoding="utf-8") as file:
-        file.write(f"{registered(text)}\n")
+        file.write(f"{Mask()(text)}\n")
 
 
 def is_first(key: str) -> bool:

@@ -17,8 +17,9 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any, TextIO
 
+from .._files.state import git
 from .._text.lines import printable
-from .._text.mask import Mask, registered
+from .._text.mask import Mask
 
 _STARS = 79
 
@@ -41,7 +42,7 @@ def open_log(folders: list[Path], playbook: str, now: float) -> tuple[Path, Text
     refused = OSError("no log directory is available")
     for path in folders:
         try:
-            path.mkdir(mode=0o700, parents=True, exist_ok=True)
+            git.make_private(path)
             return _new_file(path, name)
         except OSError as exc:
             refused = exc
@@ -74,10 +75,10 @@ class Log:
         self._on_error = on_error
 
     def write(self, text: str) -> None:
-        """Append the text and a newline."""
+        """Append the text, with its secrets masked, and a newline."""
         if self._stream:
             try:
-                self._stream.write(f"{registered(text)}\n")
+                self._stream.write(f"{Mask()(text)}\n")
             except (OSError, ValueError) as exc:
                 self._stop(exc)
 
@@ -136,11 +137,11 @@ class LogDisplay:
         Ansible sends its recap twice, with `screen_only` and with `log_only`; honoring both flags avoids duplicates.
         """
         # Strip control characters, because the log may be viewed in a terminal too.
-        msg = Mask()(printable(msg))
+        msg = printable(msg)
         if not screen_only:
             self._log.write(msg)
         if self.echo and not log_only:
-            self._show(msg, color=color)
+            self._show(Mask()(msg), color=color)
 
     def banner(self, msg: str, color: str | None = None, cows: bool = True) -> None:
         """Like Display.banner, with the time appended."""

@@ -13,6 +13,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from .._text.lines import printable
+from .._text.mask import Mask
 from . import failure, quiet
 from .failure import Failure
 
@@ -75,13 +76,14 @@ class Report:
         self._one("UNREACHABLE", result, host, ignore)
 
     def _one(self, kind: str, result: Any, host: str, ignore: bool, item: str = "") -> None:
-        task = result._task
+        task, path = result._task, result._task.get_path() or ""
+        why = failure.causes(getattr(result, "exception", None))
         this = Failure(
             host=f"{host}{once(task)}",
             task=printable(task.get_name()),
-            path=task.get_path() or "",
-            said=failure.said(result._result, failure.causes(getattr(result, "exception", None))),
-            item=item,
+            path=path,
+            said=failure.said(result._result, why, path),
+            item=Mask()(item),
             rescue=not ignore and has_rescue(task),
         )
         if ignore:
@@ -121,8 +123,9 @@ class Report:
             for key, value in result._result.items()
             if key not in _METADATA_KEYS and not key.startswith(("_", "ansible_"))
         }
-        lines = failure.said(values if "msg" in values else {"msg": values})
-        if quiet.message(result._task.get_path() or "", lines):
+        path = result._task.get_path() or ""
+        lines = failure.said(values if "msg" in values else {"msg": values}, path=path)
+        if quiet.message(path, lines):
             return
         if lines and self._first("message", result._task._uuid, *lines):
             self._say("\n".join([f"{host}: {lines[0]}", *lines[1:]]), "plain")

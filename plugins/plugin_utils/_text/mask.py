@@ -13,6 +13,8 @@ import base64
 import json
 import re
 from collections.abc import Iterable, Iterator
+from functools import lru_cache
+from typing import ClassVar
 from urllib.parse import quote
 
 from . import secrets
@@ -31,27 +33,40 @@ def registered(text: str) -> str:
     return str(mask_secrets(text)) if mask_secrets else text
 
 
+def remember(values: Iterable[str]) -> None:
+    """Add secret values to every later Mask of this process, and of the workers that it forks."""
+    Mask.of_run |= frozenset(values)
+
+
 class Mask:
     """A function that replaces the secrets in a text with HIDDEN."""
 
+    of_run: ClassVar[frozenset[str]] = frozenset()
+
     def __init__(self, values: Iterable[str] = ()) -> None:
-        values = [each for each in values if len(each) >= _SHORTEST]
-        # Whole words only, so that a password such as "admin" does not damage "administrator".
-        known = {
-            form: rf"(?<![A-Za-z0-9]){re.escape(form)}(?![A-Za-z0-9])"
-            if len(form) < 8
-            else re.escape(form)
-            for each in values
-            for form in _forms(each)
-            if len(form) >= _SHORTEST
-        }
-        longest_first = (known[form] for form in sorted(known, key=len, reverse=True))
-        self._known = re.compile("|".join(longest_first)) if known else None
+        own = frozenset(values)
+        self._known = _pattern(own | self.of_run if own else self.of_run)
 
     def __call__(self, text: str) -> str:
         # Known values come first, because a pattern may replace only the start of one.
         text = registered(text)
         return secrets.masked(self._known.sub(secrets.HIDDEN, text) if self._known else text)
+
+
+@lru_cache(maxsize=8)
+def _pattern(values: frozenset[str]) -> re.Pattern[str] | None:
+    # Whole words only, so that a password such as "admin" does not damage "administrator".
+    known = {
+        form: rf"(?<![A-Za-z0-9]){re.escape(form)}(?![A-Za-z0-9])"
+        if len(form) < 8
+        else re.escape(form)
+        for each in values
+        if len(each) >= _SHORTEST
+        for form in _forms(each)
+        if len(form) >= _SHORTEST
+    }
+    longest_first = (known[form] for form in sorted(known, key=len, reverse=True))
+    return re.compile("|".join(longest_first)) if known else None
 
 
 def _forms(value: str) -> Iterator[str]:

@@ -14,8 +14,8 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_host, warn
 
+from ..._text.mask import Mask
 from ..._text.outside import word
-from ..._text.secrets import masked
 from ..commands import container_log, journal
 from ..isolation import isolated
 from ..model import Finding, Stage, Unknown
@@ -85,7 +85,7 @@ def _components(cluster: Cluster, host: str, part: Mapping[str, Any]) -> Iterato
             )
             yield Unknown(_HEALTHY, f"{name} is missing.")
         elif each["error"]:
-            log = f" Last error in its log: {masked(each['log'])}" if each["log"] else ""
+            log = f" Last error in its log: {Mask()(each['log'])}" if each["log"] else ""
             yield block(
                 _HEALTHY,
                 f"{name} on this host is not healthy: {each['error']}.{log}",

@@ -14,8 +14,8 @@ from collections.abc import Iterator
 from ansible_collections.k8n.cluster.plugins.module_utils._evidence import logs
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
 
+from ..._text.mask import Mask
 from ..._text.outside import printable, word
-from ..._text.secrets import masked
 from ..._text.words import some
 from ..commands import playbook
 from ..model import Finding, Unknown
@@ -60,7 +60,7 @@ def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
             name, error = min(errors.items())
             message = (
                 f"{name} runs with its old configuration, and rejects the current one, so a restart or reboot would "
-                f"stop it: {printable(masked(logs.plain(error)))}"
+                f"stop it: {printable(Mask()(logs.plain(error)))}"
             )
             fix = "Do not restart it. Correct the file, or let Kubespray rewrite it."
             repair = playbook("plan", "-e", "k8n_repair=true", purpose="To rewrite it")

@@ -50,6 +50,12 @@ TABLE = (
         " -k.",
     ),
     Known(
+        r"Connection closed by UNKNOWN port 65535",
+        "The connection through the jump host failed. Its SSH host key may be missing from known_hosts.",
+        "Log in to the jump host by hand. In a cluster directory, k8n.cluster.init with -e k8n_trust_host_keys=true"
+        " adds its key.",
+    ),
+    Known(
         r"Session open refused by peer|kex_exchange_identification|banner exchange|via ssh(."
         r"|\n)*Connection reset by peer",
         "The SSH connection was dropped, either by sshd's MaxSessions or MaxStartups limit (10 by default) or"

@@ -93,6 +93,11 @@ REAL = (
         "The SSH connection was dropped",
     ),
     (
+        f"{SSH}kex_exchange_identification: Connection closed\r\nConnection closed by UNKNOWN port 65535",
+        *ANY,
+        "The connection through the jump host failed",
+    ),
+    (
         f"{SSH}kex_exchange_identification: Connection closed by remote host",
         *ANY,
         "The SSH connection was dropped",
