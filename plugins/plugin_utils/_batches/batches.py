@@ -19,6 +19,7 @@ from typing import Any, NamedTuple
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 
 from .._files import private_file
+from .._files.state import git
 from .._files.state.store import StateError, StateFile, deleting
 from .._text.words import MistakesError, some
 from . import answers
@@ -151,7 +152,7 @@ def write(
         lines.insert(1, shlex.join(["rm", "-rf", *map(str, old)]))
         merge = _ansible(inventories, MERGE, "-e", json.dumps({"k8n_batches_dir": str(folder)}))
         lines.append(_with_options(merge))
-    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    git.make_private(folder)
     # Read the existing plan first, so that an unreadable one raises StateError before any file is changed.
     STATE.read(folder)
     for number, hosts in enumerate(batches, 1):

@@ -13,6 +13,7 @@ import json
 from pathlib import Path
 
 from .._files import private_file
+from .._files.state import git
 from . import html, junit
 from .document import document
 from .model import Report
@@ -26,7 +27,7 @@ def write(report: Report, folder: Path) -> dict[str, str]:
         "junit": (f"{name}.junit.xml", junit.xml(data)),
         "html": (f"{name}.html", html.page(data)),
     }
-    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    git.make_private(folder)
     # Keep the files private, because they reveal the hosts' weaknesses.
     for file, text in texts.values():
         private_file.write(folder / file, text)

@@ -24,6 +24,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._evidence import bundle, masking
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import passwords
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files import private_file
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import git
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import journal, log
@@ -64,7 +65,7 @@ class ActionModule(ControllerAction):
         content, listed = bundle.archive(top, texts, mask)
         if not self._task.check_mode:
             try:
-                path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+                git.make_private(path.parent)
                 private_file.write(path, content)
             except OSError as exc:
                 raise RefusedError(

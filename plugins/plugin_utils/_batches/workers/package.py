@@ -23,6 +23,7 @@ from typing import Any
 from ansible import constants as C
 from ansible.plugins.loader import cache_loader
 
+from ..._execution.lock import holder
 from ..._files import private_file
 from ..._kubespray import collection
 from ..transport import payload
@@ -43,6 +44,7 @@ _SETTINGS = {
     "ANSIBLE_CACHE_PLUGIN_TIMEOUT": "0",
     "ANSIBLE_INVENTORY_UNPARSED_FAILED": "true",
     "ANSIBLE_NOCOLOR": "true",
+    holder.INHERITED: "control node",
     # Give each batch its own SSH control sockets, because stopping (fencing) one batch may close its connections.
     "ANSIBLE_SSH_CONTROL_PATH_DIR": "../cp",
 }

@@ -5,13 +5,13 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Keep the state files that a team must share in git, and the rest of the .k8n directory out of git."""
+"""Keep the state files that a team must share in git, and all private files out of git."""
 
 from __future__ import annotations
 
 import contextlib
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
@@ -23,12 +23,13 @@ SHARED = ("deployed.json", "hosts.json", "init.json", "settings.json")
 # The content of .k8n/.gitignore: ignore everything except the SHARED files. It takes precedence over a "/.k8n/*" rule
 # in the cluster directory's .gitignore.
 RULES = "*\n" + "".join(f"!/{name}\n" for name in (".gitignore", *SHARED))
-_PRIVATE = ("artifacts", "batches", "credentials", "logs", "reports")
+_OF_KUBESPRAY = ("artifacts", "credentials")
+_PRIVATE = (*_OF_KUBESPRAY, "batches", "logs", "reports")
 _TIMEOUT_SECONDS = 20
 
 
 def protect(directory: Path) -> None:
-    """Write .k8n/.gitignore unless it exists.
+    """Write .k8n/.gitignore, and one in each of Kubespray's private directories, unless they exist.
 
     Errors are ignored, because the caller writes a state file there next, and reports the same problem.
     """
@@ -37,38 +38,53 @@ def protect(directory: Path) -> None:
         if not path.exists():
             path.parent.mkdir(mode=0o700, exist_ok=True)
             private_file.write(path, RULES, 0o644)
+        for each in _OF_KUBESPRAY:
+            if (directory / each).is_dir():
+                make_private(directory / each)
 
 
-def warnings(directory: Path) -> Iterator[str]:
-    """Yield warnings if git ignores a SHARED state file, or does not ignore a private directory such as credentials.
+def before_kubespray(directory: Path) -> None:
+    """Create the directories in which Kubespray stores keys, if that is possible."""
+    with contextlib.suppress(OSError):
+        for each in _OF_KUBESPRAY:
+            make_private(directory / each)
 
-    Private directories are checked only if init created the cluster directory.
+
+def make_private(path: Path) -> None:
+    """Create a directory for private files that git ignores. Raises OSError.
+
+    An existing directory with another name than ours may hold the user's files too, and is left alone.
     """
-    shared = [str(DIRECTORY / name) for name in SHARED if (directory / DIRECTORY / name).is_file()]
-    from_init = (directory / DIRECTORY / "init.json").is_file()
-    private = [name for name in _PRIVATE if from_init and (directory / name).is_dir()]
-    git = ["git", "-C", str(directory)]
+    if path.is_dir() and path.name not in _PRIVATE:
+        return
+    path.mkdir(mode=0o700, parents=True, exist_ok=True)
+    if not (path / ".gitignore").exists():
+        private_file.write(path / ".gitignore", "*\n", 0o644)
+
+
+def ignored(directory: Path, names: Sequence[str]) -> list[str]:
+    """Return the names that git ignores. They are relative to `directory`, and need not exist."""
+    if not names:
+        return []
     try:
         done = subprocess.run(
-            [*git, "check-ignore", "--", *shared, *private],
+            ["git", "-C", str(directory), "check-ignore", "-z", "--stdin"],
+            input="\0".join(names).encode(),
             capture_output=True,
             check=False,
             timeout=_TIMEOUT_SECONDS,
         )
     except (OSError, subprocess.SubprocessError):
-        return
-    # Any other status, such as 128 outside a git repository, leaves nothing to warn about.
-    if done.returncode not in (0, 1):
-        return
-    ignored = done.stdout.decode(errors="replace").splitlines()
-    if missing := [name for name in shared if name in ignored]:
+        return []
+    return [name for name in names if name.encode() in done.stdout.split(b"\0")]
+
+
+def warnings(directory: Path) -> Iterator[str]:
+    """Yield a warning if git ignores a SHARED state file."""
+    shared = [str(DIRECTORY / name) for name in SHARED if (directory / DIRECTORY / name).is_file()]
+    if missing := ignored(directory, shared):
         yield Fix(
             f"git ignores {', '.join(missing)}, so other clones have no record of the cluster. Remove the rule from "
             ".gitignore, or add the files anyway.",
-            [on_control_node([*git, "add", "--force", *missing])],
-        )
-    if exposed := [f"/{name}/" for name in private if name not in ignored]:
-        yield (
-            f"git does not ignore directories that can hold credentials or host details. Add these lines to "
-            f"{directory / '.gitignore'}: {' '.join(exposed)}"
+            [on_control_node(["git", "-C", str(directory), "add", "--force", *missing])],
         )

@@ -166,6 +166,12 @@ class Chosen:
                     found.setdefault(name, []).append(host)
         return found
 
+    def renderings(self, host: str, name: str) -> list[str]:
+        """Return the digests that a variable's present value, or else its default, may have been recorded with."""
+        values, own = self._found[host]
+        found = self._renderings(values, values.raw(name))
+        return [own[name], *found] if name in own else found
+
     def _renderings(self, values: Values, written: object) -> list[str]:
         """Return the digests of a value as this ansible-core renders it, and as 2.18 may have recorded it."""
         value = values.evaluate(written)

@@ -73,8 +73,6 @@ def value(chosen: Chosen, host: str, name: str, default: bool = False) -> str | 
     words = " ".join(
         [name, *(each for each in used if used[each] is not None), text.replace('"secrets"', "")]
     )
-    return (
-        None
-        if len(text) > _MAX_LENGTH or secrets.in_name(words) or _SENSITIVE.search(words)
-        else text
-    )
+    if len(text) > _MAX_LENGTH or secrets.in_name(words) or _SENSITIVE.search(words):
+        return None
+    return text if secrets.masked(text) == text else None

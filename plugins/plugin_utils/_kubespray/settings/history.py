@@ -15,23 +15,26 @@ from __future__ import annotations
 import hmac
 import json
 from collections.abc import Iterator, Sequence
+from pathlib import Path
 
 from ansible.errors import AnsibleError
 
+from ..._files.state import git
+from ..._text import secrets
 from ..._text.outside import OutsideError, bounded, show
 from ..._text.words import some
 from . import disclosure
-from .chosen import Chosen, Digests
-from .recorded import STATE, Recorded, Tables
+from .chosen import Chosen, Digests, is_secret
+from .recorded import KEYED, Recorded, Tables
+from .sources import EXTRA
 
 _LONGEST = 10**6
-_KEYED = "hmac:"
 # The placeholder stored instead of a secret's HMAC, if the secret cannot be decrypted or there is no HMAC key.
-_UNKNOWN = f"{_KEYED}unknown"
+_UNKNOWN = f"{KEYED}unknown"
 
 
 class History:
-    """The digests of the user's variables, now and as last deployed. Secrets get an HMAC instead of a plain hash.
+    """The digests of the user's variables, now and as last deployed. Hidden values get an HMAC, not a plain hash.
 
     The HMAC key is not in git, so a secret cannot be guessed from the committed file.
     """
@@ -41,10 +44,18 @@ class History:
         self.recorded = recorded or Recorded({}, {}, {}, ())
         self.chosen, self._key = chosen, key
         self.plain = chosen.digests
-        self._prefix = f"{_KEYED}{self._mac('key id')[:8]}:"
+        self._prefix = f"{KEYED}{self._mac('key id')[:8]}:"
+        hidden: dict[tuple[str, str], bool] = {}
+        for host, plain in self.plain.items():
+            for name, digest in plain.items():
+                if (name, digest) not in hidden:
+                    hidden[name, digest] = self.is_hidden(name, host)
         self.digests: Digests = {
             host: {
-                **plain,
+                **{
+                    name: self._sealed(digest) if hidden[name, digest] else digest
+                    for name, digest in plain.items()
+                },
                 **{
                     name: self._keyed(host, chosen.own(host)[name])
                     for name in chosen.secret_names(host)
@@ -59,6 +70,7 @@ class History:
         values = self.values(next(iter(self.digests)))
         return [
             self.digests,
+            self.plain,
             [
                 show(values.raw(name), _LONGEST)
                 for name in ("kube_version", *sorted(self.chosen.others))
@@ -67,6 +79,10 @@ class History:
 
     def _mac(self, text: str) -> str:
         return hmac.new(self._key or b"", text.encode(), "sha256").hexdigest()[:32]
+
+    def _sealed(self, digest: str) -> str:
+        """Return the HMAC of a plain digest. A recorded one can thus be converted without its value."""
+        return self._prefix + self._mac(digest) if self._key else _UNKNOWN
 
     def _keyed(self, host: str, raw: object) -> str:
         """Return the HMAC of an unrendered value and of the variables that it uses.
@@ -95,10 +111,10 @@ class History:
             was = before.get(host, {})
             for name in {**was, **now} if host in before else ():
                 old, new = was.get(name, ""), now.get(name, "")
-                keyed = [each for each in (old, new) if each.startswith(_KEYED)]
+                keyed = [each for each in (old, new) if each.startswith(KEYED)]
                 # Skip non-secret variables, which Chosen.changed() compares, including those that were not secret when
                 # last recorded.
-                if not keyed or (old and old not in keyed):
+                if not keyed or (name in self.plain[host] if not old else old not in keyed):
                     continue
                 default = self.chosen.default(name)
                 if not old:
@@ -109,17 +125,24 @@ class History:
                         None if differs and host in self.recorded.untracked else differs,
                     )
                 elif all(each.startswith(self._prefix) for each in keyed):
-                    yield name, host, old != (new or self._keyed(host, default))
+                    # Do not render a secret, because a password lookup in it would generate a password.
+                    is_plain = name in self.plain[host] or not (new or is_secret(name, default))
+                    same = map(self._sealed, self.chosen.renderings(host, name) if is_plain else ())
+                    yield name, host, old not in (new or self._keyed(host, default), *same)
                 else:
                     yield name, host, None if new in keyed else True
 
     def changed(self, before: Digests) -> dict[str, list[str]]:
         """The variables that have changed, each with its hosts."""
         plain = {
-            host: {name: each for name, each in was.items() if not each.startswith(_KEYED)}
+            host: {name: each for name, each in was.items() if not each.startswith(KEYED)}
             for host, was in before.items()
         }
-        found = self.chosen.changed(plain)
+        found = {
+            name: on
+            for name, hosts in self.chosen.changed(plain).items()
+            if (on := [host for host in hosts if name in plain[host] or name not in before[host]])
+        }
         for name, host, differs in self._secrets(before):
             if differs and host not in found.setdefault(name, []):
                 found[name].append(host)
@@ -130,6 +153,27 @@ class History:
         return sorted(
             {name for name, _host, differs in self._secrets(self.recorded.hosts) if differs is None}
         )
+
+    def out_of_sight(self) -> dict[str, str]:
+        """Map each changed variable whose recorded source this run lacks to that source.
+
+        That is an extra variable, or a missing file that another clone may have kept out of git.
+        """
+        found = {}
+        for name, hosts in self.changed(self.recorded.hosts).items():
+            for host in hosts:
+                was = self.recorded.sources.get(name, {}).get(
+                    self.recorded.hosts[host].get(name, "")
+                )
+                if was and not ((now := self.chosen.source(host, name)) and now.is_extra):
+                    found[name] = was
+        directory = self.chosen.directory or Path()
+        files = {each for each in found.values() if each.startswith(("group_vars/", "host_vars/"))}
+        missing = [each for each in sorted(files) if not (directory / each).exists()]
+        unshared = {*git.ignored(directory, missing), *filter(secrets.in_name, missing)}
+        return {
+            name: was for name, was in found.items() if was.startswith(EXTRA) or was in unshared
+        }
 
     def describe(self, name: str, hosts: Sequence[str]) -> Iterator[str]:
         """Yield the old value, new value and source of a changed variable, one line per group of identical hosts."""
@@ -149,7 +193,7 @@ class History:
             was = self.recorded.sources.get(name, {}).get(digest)
             origin = f"no longer set{f', was in {was}' if was else ''}"
         new = disclosure.value(self.chosen, host, name)
-        if new is None or digest.startswith(_KEYED):
+        if new is None or digest.startswith(KEYED):
             return f"changed (value hidden; {origin})"
         if digest:
             old = self.old_value(name, host) or "(not recorded)"
@@ -183,26 +227,30 @@ class History:
             for host in sorted(hosts, reverse=True)
             for name, digest in hosts[host].items()
         }
+        stored = {}
         for (name, digest), host in examples.items():
             value, label = (
                 table.get(name, {}).get(digest)
                 for table in (self.recorded.values, self.recorded.sources)
             )
-            if self.digests[host].get(name) == digest:
+            if digest in (self.digests[host].get(name), self.plain[host].get(name)):
                 source = self.chosen.source(host, name)
                 label = source.label if source else None
                 value = (
-                    None if digest.startswith(_KEYED) else disclosure.value(self.chosen, host, name)
+                    None if digest.startswith(KEYED) else disclosure.value(self.chosen, host, name)
                 )
+            is_open = value or digest.startswith(KEYED) or digest == self.chosen.digest(True)
+            stored[name, digest] = digest if is_open else self._sealed(digest)
             for table, entry in ((values, value), (sources, label)):
                 if entry is not None:
-                    table.setdefault(name, {})[digest] = entry
+                    table.setdefault(name, {})[stored[name, digest]] = entry
         untracked = [] if installed else [host for host in self.recorded.untracked if host in hosts]
-        content = Recorded(
-            hosts, values, sources, untracked, self.recorded.edits if edits is None else edits
-        )._asdict()
-        # Omit an empty table of edits, so that the committed file of a cluster without edits does not change.
-        return STATE.dumps({key: each for key, each in content.items() if each or key != "edits"})
+        digests = {
+            host: {name: stored[name, each] for name, each in own.items()}
+            for host, own in hosts.items()
+        }
+        edits = self.recorded.edits if edits is None else edits
+        return Recorded(digests, values, sources, untracked, edits).text()
 
 
 def _as_default(value: str | None) -> str:

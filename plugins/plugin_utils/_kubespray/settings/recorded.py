@@ -16,14 +16,17 @@ from typing import Any, NamedTuple
 
 from ..._files.state import git
 from ..._files.state.store import DIRECTORY, RESTORE_OR_ADOPT, StateFile, deleting, tables
+from .sources import EXTRA
 
 Tables = Mapping[str, Mapping[str, str]]
+# The prefix of a digest that is an HMAC.
+KEYED = "hmac:"
 
 
 class Recorded(NamedTuple):
     """The content of settings.json.
 
-    `hosts` maps host and variable to a digest, which is an HMAC for a secret. `values` (as JSON) and `sources` are
+    `hosts` maps host and variable to a digest, an HMAC for a hidden value. `values` (as JSON) and `sources` are
     keyed by variable and digest, so each is stored once for any number of hosts. `untracked` lists the hosts recorded
     in format version 1, which omitted secrets. `edits` maps a Kubespray release and a host to the digests of the names
     of the manual edits that adopt found with that release.
@@ -34,6 +37,26 @@ class Recorded(NamedTuple):
     sources: Tables
     untracked: Sequence[str]
     edits: Tables = {}  # noqa: RUF012 - never changed, and json cannot write a MappingProxyType
+
+    def text(self) -> str:
+        # Omit an empty table of edits, so that the committed file of a cluster without edits does not change.
+        return STATE.dumps(
+            {key: each for key, each in self._asdict().items() if each or key != "edits"}
+        )
+
+    @property
+    def is_due(self) -> bool:
+        """Whether the file may need an update although no setting was applied.
+
+        Format version 1 lacks the values, a hidden value may have an unkeyed digest, and an extra variable may have
+        moved to a file.
+        """
+        digests = {each for own in self.hosts.values() for each in own.items()}
+        return bool(self.untracked) or any(
+            not (digest.startswith(KEYED) or digest in self.values.get(name, ()))
+            or self.sources.get(name, {}).get(digest, "").startswith(EXTRA)
+            for name, digest in digests
+        )
 
 
 def _parse(data: Mapping[str, Any]) -> Recorded:
@@ -56,7 +79,7 @@ KEY = StateFile(
     DIRECTORY / "key.json",
     1,
     lambda data: bytes.fromhex(data["key"]),
-    deleting("Delete the file; secrets are compared again after the next deploy."),
+    deleting("Delete the file; secrets are compared again after the next change or adopt."),
 )
 
 

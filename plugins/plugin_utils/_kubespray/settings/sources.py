@@ -27,6 +27,8 @@ from ..._text.outside import OutsideError, read_bytes, show
 from ..assertions.names import strings
 
 _LONGEST = 10**6
+# The label of an extra variable begins with this.
+EXTRA = "-e"
 
 
 class Source(NamedTuple):
@@ -34,6 +36,10 @@ class Source(NamedTuple):
 
     label: str
     plain: bool
+
+    @property
+    def is_extra(self) -> bool:
+        return self.label.startswith(EXTRA)
 
 
 class Sources:
@@ -61,9 +67,9 @@ class Sources:
             ]
             for path in reversed(given):
                 if self._sets(path, name, raw):
-                    return self._source(f"-e @{path.name}", path)
+                    return self._source(f"{EXTRA} @{path.name}", path)
             # A pipe cannot be read again, and is a common way to pass decrypted secrets.
-            return Source("-e", all(path.is_file() for path in given))
+            return Source(EXTRA, all(path.is_file() for path in given))
         for directory, path in self._vars_files(host, groups):
             if self._sets(path, name, raw):
                 return self._source(os.path.relpath(path, directory), path)

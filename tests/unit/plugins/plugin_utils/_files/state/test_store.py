@@ -153,8 +153,21 @@ def test_shared_state_files_are_not_ignored_by_the_gitignore_that_the_first_rele
         ["git", "ls-files", "-o", "--exclude-standard"], cwd=tmp_path / ".k8n", text=True
     )
     assert listed.split() == [".gitignore", *git.SHARED]
-    (tmp_path / "batches").mkdir()
-    assert next(git.warnings(tmp_path)).endswith(".gitignore: /batches/")
+
+
+def test_git_takes_nothing_from_a_private_directory_of_any_repository(tmp_path):
+    (tmp_path / "credentials").mkdir()
+    (tmp_path / "site").mkdir()
+    repository(tmp_path, "")
+    git.before_kubespray(tmp_path)
+    for name in ("logs", "my reports", "site"):
+        git.make_private(tmp_path / name)
+    for name in ("artifacts", "credentials", "logs", "my reports", "site"):
+        (tmp_path / name / "file").touch()
+    listed = subprocess.check_output(
+        ["git", "ls-files", "-o", "--exclude-standard", "*/file"], cwd=tmp_path, text=True
+    )
+    assert listed.split() == ["site/file"]
 
 
 def test_git_ignored_state_directory_causes_a_warning_whose_command_fixes_it(tmp_path):

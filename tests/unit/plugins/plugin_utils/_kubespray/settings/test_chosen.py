@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+import subprocess
 from collections.abc import Callable
 from pathlib import Path
 from types import SimpleNamespace
@@ -287,8 +288,10 @@ def test_settings_file_in_format_1_is_migrated_without_inventing_or_losing_a_cha
     assert review(old, given(kubelet_max_pods=200, **same)) == []
     now = given(kubelet_max_pods=250, **same)
     migrated = since(old, now).text(json.loads(old)["hosts"], False)
+    assert review(old, now) == [f"kubelet_max_pods: (not recorded) -> 250 (set in {GROUP})"]
+    assert review(migrated, now) == [f"kubelet_max_pods: changed (value hidden; set in {GROUP})"]
+    assert review(migrated, given(kubelet_max_pods=200, **same)) == []
     for text in (old, migrated):
-        assert review(text, now) == [f"kubelet_max_pods: (not recorded) -> 250 (set in {GROUP})"]
         assert since(text, now).uncompared() == ["kube_admin_password"]
     assert since(migrated, now).old_value("registries", "n1") == '["r"]'
 
@@ -313,3 +316,45 @@ def test_risky_setting_change_such_as_disabling_secret_encryption_needs_confirma
     risks = guard.risks_of(view, {"n1": {"unreachable": True}}, history)
     assert [risk.variable for risk in risks] == ([name] if refused else [])
     assert guard.risks_of(view, {"n1": {"ran": False}}, history) == []
+
+
+def vaulted(value):
+    text = VaultLib([("default", VaultSecret(PASSWORD))]).encrypt(f"crio_root: {value}")
+    return {"group_vars/all.yml": text.decode()}
+
+
+def test_value_from_a_vault_file_has_a_keyed_digest_and_an_unkeyed_one_is_converted(given):
+    now = given(vaulted("/a"))
+    plain = now.digests["n1"]["crio_root"]
+    old = recorded.Recorded(now.digests, {}, {}, ())
+    assert old.is_due
+    converted = since(old.text(), given(vaulted("/b"))).text(old.hosts, False)
+    for text in (stored(given(vaulted("/a"))), converted):
+        assert plain not in text
+        assert not recorded.STATE.loads(text).is_due
+        assert review(text, given(vaulted("/a"))) == review(text, given(crio_root="/a")) == []
+        assert len(review(text, given(vaulted("/b")))) == 1
+        assert since(text, given(vaulted("/a")), b"other").uncompared() == ["crio_root"]
+
+
+@pytest.mark.parametrize(
+    ("source", "is_unseen"),
+    [
+        ("-e", True),
+        ("-e @hardening.yml", True),
+        ("group_vars/all/vault.yml", True),
+        ("group_vars/all/ignored.yml", True),
+        ("group_vars/all/deleted.yml", False),
+        (GROUP, False),
+    ],
+)
+def test_setting_whose_source_this_run_lacks_is_not_removed_unasked(
+    given, tmp_path, source, is_unseen
+):
+    before = stored(given(kubelet_max_pods=200)).replace(GROUP, source)
+    subprocess.run(["git", "init", "-q", tmp_path], check=True)
+    (tmp_path / ".gitignore").write_text("ignored.yml\n")
+    risks = guard.out_of_sight(since(before, given()), ["kubelet_max_pods"])
+    assert [source in what for what, _fix in guard.refusals(risks, ())] == [True] * is_unseen
+    assert guard.refusals(risks, ["kubelet_max_pods"]) == []
+    assert since(before, given(kubelet_max_pods=200)).out_of_sight() == {}
