@@ -79,6 +79,7 @@
     - name: Compare the inventory with the running cluster
       k8n.cluster.deployed_check:
         probes: "{{ dict(_k8n_asked | zip(_k8n_asked | map('extract', hostvars, '__k8n_kubeadm'))) }}"
+        installed: "{{ '__k8n_cluster_probe' if _k8n_asked else {} }}"
         settings: __k8n_settings
         # Do not report a change of etcd members as a conflict: the plan handles it.
         planned: "{{ {'etcd': groups['etcd'] | default([])} }}"

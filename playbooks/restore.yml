@@ -36,6 +36,8 @@
 
 - name: Configure SSH access and lock the cluster
   ansible.builtin.import_playbook: k8n.cluster.lock
+  vars:
+    _k8n_mixed_hosts: true
 
 - name: Inspect the hosts
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr

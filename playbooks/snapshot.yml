@@ -29,14 +29,17 @@
 
     - name: Group the members by their state
       ansible.builtin.group_by:
-        key: "_k8n_etcd_{{ 'serving' if __k8n_installed.etcd_leader else 'stored' }}"
-      when: __k8n_installed.etcd_data | default(false) is truthy and not __k8n_installed.etcd_damaged
+        key: >-
+          _k8n_etcd_{{ 'none' if not __k8n_installed.etcd_data
+                       else 'serving' if __k8n_installed.etcd_leader else 'stored' }}
+      when: __k8n_installed.etcd_data is defined and not (__k8n_installed.etcd_data and __k8n_installed.etcd_damaged)
       changed_when: false
 
 # Choose one host for the snapshot. Prefer an etcd member that has a leader, because it has the newest data, and among
 # those a control plane host, because it has all certificates. --limit can force another host.
 # The list ends with fallback groups, since a cluster with kubeadm-managed etcd may have no etcd group. It must never be
 # empty: Ansible would skip the play and succeed, and reset would then continue without a snapshot.
+# Only for reset, it is empty if every host has reported that it has no data.
 # ansible_play_hosts_all is used to apply --limit, because the inventory_hostnames lookup finds no host with --limit
 # @FILE.
 - name: Take an etcd snapshot
@@ -47,7 +50,10 @@
         + groups['etcd'] | default([]) + groups['kube_control_plane'] | default([])
         + (ansible_play_hosts_all if ansible_limit is defined else []))
        | select('in', ansible_play_hosts_all) | first | default('localhost')
-       if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}
+       if lookup('k8n.cluster.__internal.selected')
+          and not (_k8n_only_with_data | default(false) and groups['_k8n_etcd_none'] | default([]) | length
+                   == groups['etcd'] | default([]) | union(groups['kube_control_plane'] | default([])) | length)
+       else 'all:!all' }}
   gather_facts: false
   become: true
   vars:

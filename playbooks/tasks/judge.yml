@@ -64,6 +64,7 @@
 - name: Compare the inventory with the running cluster
   k8n.cluster.deployed_check:
     probes: "{{ _k8n_states }}"
+    installed: "{{ _k8n_probes }}"
     settings: __k8n_settings
     # In adopt, do not compare the inventory with the state file, which adopt is about to replace.
     recorded: "{{ not k8n_adopt | bool }}"
@@ -163,6 +164,7 @@
 - name: Record the deployed hosts and settings in the state files
   k8n.cluster.cluster_record:
     settings: __k8n_settings
+    probes: "{{ _k8n_probes }}"
     expected: __k8n_expected
     observed: __k8n_observed
     etcd_names: "{{ __k8n_cluster.etcd_names }}"

@@ -6,15 +6,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: kubespray_ssh_args
-short_description: Get Kubespray's SSH arguments for a bastion (building block)
+short_description: Get the SSH arguments for a bastion (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - If the inventory has a host named C(bastion), Kubespray's defaults set C(ansible_ssh_common_args) to connect
-    through it. This lookup reads that default from the installed Kubespray and evaluates it for the current host, so
-    that earlier plays can connect in the same way.
-  - If Kubespray is not installed or has no such default, the lookup returns a C(ProxyJump) option for the bastion.
+  - If the inventory has a host named C(bastion), Kubespray's defaults connect through it, but accept any host key for
+    it. This lookup returns the same C(ProxyCommand) with the options for host keys that apply to the other hosts.
 options:
   _terms:
     description: This lookup takes no terms.
@@ -26,7 +24,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Connect to the hosts in the same way as Kubespray
+- name: Connect to the hosts through the bastion
   ansible.builtin.set_fact:
     ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"
   when:
@@ -41,36 +39,60 @@ _raw:
   elements: string
 """
 
+import shlex
 from typing import Any
 
+from ansible import constants as C
 from ansible.errors import AnsibleError, AnsibleLookupError
+from ansible.plugins.loader import connection_loader
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.templates import trusted
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
-
-_VARIABLE = "ansible_ssh_common_args"
-_OWN = (
-    "-o ProxyJump={{ hostvars['bastion']['ansible_user'] }}@{{ hostvars['bastion']['ansible_host'] }}"
-    ":{{ hostvars['bastion']['ansible_port'] | default(22) }}"
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node.values import (
+    ssh_options,
 )
+
+_OF_HOST_KEYS = ("StrictHostKeyChecking", "UserKnownHostsFile", "GlobalKnownHostsFile")
 
 
 class LookupModule(LookupBase):
-    """Render the installed Kubespray's default for ansible_ssh_common_args."""
+    """Build the value of ansible_ssh_common_args for a host behind the bastion."""
 
     def run(
         self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any
     ) -> list[str]:
         self.set_options(var_options=variables, direct=kwargs)
-        root = collection.find()
         try:
-            text = collection.role_default_text(root, _VARIABLE) if root else None
-        except collection.KubesprayError:
-            text = None
-        try:
-            return [str(self._templar.template(trusted(text or _OWN))).strip()]
+            user, address, port, key = (
+                str(self._templar.template(trusted(f"{{{{ {each} }}}}")))
+                for each in (
+                    "hostvars['bastion']['ansible_user'] | mandatory",
+                    "hostvars['bastion']['ansible_host'] | mandatory",
+                    "hostvars['bastion']['ansible_port'] | default(22)",
+                    "ansible_ssh_private_key_file | default('', true)",
+                )
+            )
         except AnsibleError as exc:
             raise AnsibleLookupError(
-                "Cannot build Kubespray's SSH proxy command for the inventory host bastion: "
+                "Cannot build the SSH proxy command for the inventory host bastion: "
                 f"{' '.join(str(exc).split())}. Set ansible_host and ansible_user for bastion."
             ) from exc
+        command = ["ssh", *self._host_key_options(variables or {}), "-W", "[%h]:%p", "-p", port]
+        command += [*(["-i", key] if key else []), f"{user}@{address}"]
+        return [shlex.join(["-o", f"ProxyCommand={shlex.join(command)}"])]
+
+    def _host_key_options(self, variables: dict[str, Any]) -> list[str]:
+        # Loading the plugin defines its settings.
+        connection_loader.get("ssh", class_only=True)
+        arguments, more, is_checked = (
+            self._templar.template(
+                C.config.get_config_value(
+                    name, plugin_type="connection", plugin_name="ssh", variables=variables
+                )
+            )
+            for name in ("ssh_args", "ssh_extra_args", "host_key_checking")
+        )
+        unchecked = "" if is_checked else "-o StrictHostKeyChecking=no"
+        given = ssh_options(f"{arguments or ''} {unchecked} {more or ''}")
+        return [
+            f"-o{name}={given[name.lower()]}" for name in _OF_HOST_KEYS if name.lower() in given
+        ]

@@ -12,7 +12,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import re
-from typing import Sequence
+from typing import Mapping, Sequence
 
 PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 _VERSION = 0xA0
@@ -36,6 +36,17 @@ def same_ca(one: Sequence[str], other: Sequence[str]) -> bool:
     or a second CA during a rotation.
     """
     return any(key in other for key in one[:1]) or any(key in one for key in other[:1])
+
+
+def same_cluster(
+    one: Mapping[str, Sequence[str]], other: Mapping[str, Sequence[str]]
+) -> bool | None:
+    """Compare two mappings of a kind of CA to its ca_keys(). Return None if they have no kind in common.
+
+    One matching CA is enough, because a recovery can replace the other.
+    """
+    kinds = [kind for kind in one if one[kind] and other.get(kind)]
+    return any(same_ca(one[kind], other[kind]) for kind in kinds) if kinds else None
 
 
 def signed_parts(pem: str) -> list[tuple[int, bytes]]:

@@ -13,6 +13,7 @@ import base64
 import hashlib
 import shlex
 import subprocess
+import tempfile
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
@@ -172,20 +173,25 @@ def find(
         unanswered: list[tuple[Target, str]] = []
         if trust:
             # Scan known hosts too, so that a changed key is reported once here instead of by every later task.
-            for target, (scanned, reason) in zip(targets, _scans(targets, command), strict=True):
-                wrong += _differing(target, known[target], scanned)
-                if not scanned:
-                    unanswered.append((target, reason))
-                elif not known[target]:
-                    added.append((target, min(scanned, key=lambda key: KINDS.index(key.kind))))
+            # The bastion comes first, because the scans behind it need its key.
+            for is_behind in (False, True):
+                part = [each for each in targets if bool(each.jump) == is_behind]
+                scans = _scans(part, _with_keys(content, added), command)
+                for target, (scanned, reason) in zip(part, scans, strict=True):
+                    wrong += _differing(target, known[target], scanned)
+                    if not scanned:
+                        unanswered.append((target, reason))
+                    elif not known[target]:
+                        added.append((target, min(scanned, key=lambda key: KINDS.index(key.kind))))
     if wrong:
         raise InitError(*[_refusal(known_hosts, *each) for each in wrong])
-    content = _joined(
-        content, [f"{target.known_as} {key.kind} {key.blob}" for target, key in added]
-    )
     newly = {target for target, _key in added}
     unknown = [target for target in targets if not known[target] and target not in newly]
-    return Found(content, tuple(added), tuple(unanswered), tuple(unknown))
+    return Found(_with_keys(content, added), tuple(added), tuple(unanswered), tuple(unknown))
+
+
+def _with_keys(content: str, added: Sequence[tuple[Target, Key]]) -> str:
+    return _joined(content, [f"{target.known_as} {key.kind} {key.blob}" for target, key in added])
 
 
 def _joined(content: str, lines: Sequence[str]) -> str:
@@ -202,21 +208,25 @@ def _look_up(known_hosts: Path, target: Target, command: Run) -> list[Key]:
     )
 
 
-def _scans(targets: Sequence[Target], command: Run) -> list[tuple[list[Key], str]]:
+def _scans(targets: Sequence[Target], trusted: str, command: Run) -> list[tuple[list[Key], str]]:
     many = _THROUGH_JUMP_AT_ONCE if any(target.jump for target in targets) else _AT_ONCE
-    with ThreadPoolExecutor(many) as pool:
-        return list(pool.map(lambda each: _scan(each, command), targets))
+    with ThreadPoolExecutor(many) as pool, tempfile.TemporaryDirectory() as scratch:
+        known_hosts = Path(scratch, FILE)
+        known_hosts.write_text(trusted, encoding="utf-8")
+        return list(pool.map(lambda each: _scan(each, known_hosts, command), targets))
 
 
-def _scan(target: Target, command: Run) -> tuple[list[Key], str]:
+def _scan(target: Target, known_hosts: Path, command: Run) -> tuple[list[Key], str]:
     """Scan a host's keys, through its jump host if any. Return the keys, and the error to show if none came."""
     argv = [
         "ssh-keyscan", "-T", str(_CONNECT_SECONDS), "-p", str(target.port), "-t", _ASKED_KINDS, "--", target.address,
     ]  # fmt: skip
     if target.jump:
-        # Log in to the jump host with the user's ssh configuration and known_hosts, not the cluster's. BatchMode
-        # prevents a prompt, which would hang.
-        options = ["-o", "BatchMode=yes", "-o", f"ConnectTimeout={_CONNECT_SECONDS}"]
+        # BatchMode prevents a prompt, which would hang.
+        options = [
+            "-o", "BatchMode=yes", "-o", f"ConnectTimeout={_CONNECT_SECONDS}", "-o", "StrictHostKeyChecking=yes",
+            "-o", f'UserKnownHostsFile="{known_hosts}"',
+        ]  # fmt: skip
         argv = ["ssh", *options, "--", target.jump, shlex.join(argv)]
     output, complaint = command(argv, _HOST_SECONDS)
     found = [key for key in keys(output) if key.kind in KINDS]

@@ -63,13 +63,15 @@ class KubeconfigError(Exception):
 
 def rebuild(
     content: str,
+    name: str,
     address: str,
     known: Collection[str] = (),
     control_plane: Mapping[str, Mapping[str, Any]] = MappingProxyType({}),
 ) -> str:
     """Rebuild a host's kubeconfig, given as base64 in `content`. Raises KubeconfigError.
 
-    The host in the server URL is replaced by `address`, unless it is one of the API addresses in `known`.
+    The cluster, its user and its context are called after `name`, so that the kubeconfigs of two clusters can be
+    merged. The host in the server URL is replaced by `address`, unless it is one of the API addresses in `known`.
     `control_plane` maps hosts to their inventory variables; each gets an additional context that points at its API
     server.
     """
@@ -80,23 +82,23 @@ def rebuild(
     server = urlsplit(_at(data, _SERVER))
     host = server.hostname if server.hostname in known else address.strip("[]")
     made: dict[str, Any] = {"apiVersion": "v1", "kind": "Config"}
-    for each in ("cluster", "context", "user"):
+    user = f"{name}-admin"
+    for each, called in (("cluster", name), ("context", name), ("user", user)):
         within = f"{each}s[0].{each}"
         values = {key: str(_at(data, f"{within}.{key}")) for key in _KEYS[within]}
-        made[f"{each}s"] = [{"name": _at(data, f"{each}s[0].name"), each: values}]
+        made[f"{each}s"] = [{"name": called, each: values}]
+    made["contexts"][0]["context"] = {"cluster": name, "user": user}
     made["clusters"][0]["cluster"]["server"] = f"https://{_bracketed(str(host))}:{server.port}"
-    cluster, context = made["clusters"][0], made["contexts"][0]
-    for name, variables in control_plane.items():
-        url = (
-            f"https://{for_clients(variables, name)}:{variables.get('kube_apiserver_port') or 6443}"
-        )
-        own = f"{cluster['name']}-{name}"
-        server_of_host = {**cluster["cluster"], "server": url, "tls-server-name": _CERTIFIED_NAME}
+    for node, variables in control_plane.items():
+        port, own = variables.get("kube_apiserver_port") or 6443, f"{name}-{node}"
+        server_of_host = {
+            **made["clusters"][0]["cluster"],
+            "server": f"https://{for_clients(variables, node)}:{port}",
+            "tls-server-name": _CERTIFIED_NAME,
+        }
         made["clusters"].append({"name": own, "cluster": server_of_host})
-        made["contexts"].append(
-            {"name": f"{context['name']}-{name}", "context": {**context["context"], "cluster": own}}
-        )
-    made["current-context"] = _at(data, "current-context")
+        made["contexts"].append({"name": own, "context": {"cluster": own, "user": user}})
+    made["current-context"] = name
     return yaml.safe_dump(made, sort_keys=False, width=float("inf"))
 
 

@@ -10,7 +10,10 @@
 from __future__ import annotations
 
 import ipaddress
+import os
+import re
 from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from types import MappingProxyType
 from typing import NamedTuple, Union
@@ -37,6 +40,10 @@ class Member(NamedTuple):
 Settings = Mapping[str, Union[str, bool]]
 
 
+# Maps "etcd" and "kubernetes" to the digests of the public keys in that CA file.
+Identity = Mapping[str, Sequence[str]]
+
+
 class Deployed(NamedTuple):
     """The content of .k8n/deployed.json, which describes the deployed cluster.
 
@@ -44,7 +51,7 @@ class Deployed(NamedTuple):
     option `workers` that selects the deployed workers, or None if no keyword does. `names` maps a host to its etcd
     member name. `settings` has the values that Kubespray cannot change on a live cluster, and `versions` has the keys
     kubernetes and kubespray; both omit unknown values. `reached` has the ansible_host of each host whose SSH address
-    differs from its listed address.
+    differs from its listed address. `ca` identifies the cluster.
     """
 
     control_plane: tuple[Member, ...]
@@ -55,6 +62,7 @@ class Deployed(NamedTuple):
     settings: Settings = MappingProxyType({})
     versions: Mapping[str, str] = MappingProxyType({})
     reached: Mapping[str, str] = MappingProxyType({})
+    ca: Identity = MappingProxyType({})
 
     def text(self) -> str:
         """Serialize the record for deployed.json."""
@@ -67,6 +75,7 @@ class Deployed(NamedTuple):
             "etcd_member_names": dict(self.names),
             "settings": dict(self.settings),
             "versions": dict(self.versions),
+            **({"ca": dict(sorted(self.ca.items()))} if self.ca else {}),
         }
         return STATE.dumps(data)
 
@@ -145,6 +154,20 @@ def leaving(
     return tuple(host for host in known if host.name in nodes and host.name not in inventory)
 
 
+def identity(folder: Path) -> Identity:
+    """Return the recorded CAs, or nothing. An unreadable file is reported by the check state_unreadable."""
+    with suppress(StateError):
+        if record := STATE.read(folder):
+            return record.ca
+    return {}
+
+
+def name_of(folder: Path) -> str:
+    """Return what the user calls the cluster: the name of its directory. Nearly every cluster_name is the default."""
+    name = re.sub(r"[^\w.-]+", "-", os.path.basename(os.path.abspath(folder)))
+    return name.strip(".-") or "cluster"
+
+
 def read(folder: Path, mistakes: Mistakes) -> Deployed | None:
     """Read deployed.json for the inventory plugin. If it is unreadable, add an error to `mistakes`.
 
@@ -195,7 +218,14 @@ def _deployed(data: Mapping[str, object]) -> Deployed:
         words("settings"),
         words("versions"),
         plain("ansible_host"),
+        _identity(data.get("ca", {})),
     )
+
+
+def _identity(found: object) -> Identity:
+    if not isinstance(found, dict) or not all(isinstance(each, list) for each in found.values()):
+        raise ValueError(f"ca is {show(found)}, expected a mapping of lists")
+    return {kind: [*map(_word, keys)] for kind, keys in found.items()}
 
 
 def _plain(value: object, key: str) -> str:

@@ -50,11 +50,9 @@ class ActionModule(ControllerAction):
         enabled = readers(self, task_vars)(first)(_ENABLED)
         hosts = [*filter(None, map(parse, situation.installed(arguments["probes"]).values()))]
         operation = arguments["operation"]
-        taken = (
-            (enabled is None or flag({_ENABLED: enabled}, _ENABLED))
-            and (arguments["force"] or closing.is_needed(options, hosts, operation))
-            and closing.take(
-                Parent(self._loader, self._task), options, operation, arguments["rotate"]
-            )
+        taken = (enabled is None or flag({_ENABLED: enabled}, _ENABLED)) and (
+            arguments["force"] or closing.is_needed(options, hosts, operation)
         )
+        if taken:
+            closing.take(Parent(self._loader, self._task), options, operation, arguments["rotate"])
         return {"changed": taken, "taken": taken}

@@ -30,7 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import (
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child import StoppedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, roles
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed, groups, roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options, reset, text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery.restore import (
     model,
@@ -75,14 +75,13 @@ class ActionModule(ControllerAction):
             raise RefusedError(
                 "\n".join(text.refusals(refused)), "The restore was refused. Nothing changed."
             )
-        streams.say("\n".join(run.describe(request, rebuild)))
+        name = deployed.name_of(directory)
+        streams.say("\n".join(run.describe(name, request, rebuild)))
         streams.say(f"\n{reset.identity(directory, [*request.probes])}")
         if not self._task.check_mode:
             parent = Parent(self._loader, self._task)
             # Accept the confirmation only as an extra variable: in group_vars it would confirm every run.
-            run.confirm(
-                str(request.settings["cluster_name"]), parent.extra_vars.get(run.VARIABLE), display
-            )
+            run.confirm(name, parent.extra_vars.get(run.VARIABLE), display)
             call = runs.caller(parent, "k8n.cluster.restore", directory)
             try:
                 with attempt.recorded(directory, operation.RESTORE):

@@ -15,6 +15,7 @@ from typing import Any, ClassVar
 from ansible import constants as C
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
 from ansible_collections.k8n.cluster.plugins.module_utils._host.installed import encryption_keys
+from ansible_collections.k8n.cluster.plugins.module_utils._host.x509 import same_cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import loaded
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
@@ -123,11 +124,22 @@ class ActionModule(ControllerAction):
             self._display.warning(
                 f"The snapshot lacks {some(lacking, 10)}. A rebuild may need a separate backup of each."
             )
+        directory, deleted = options.inventory_dir, []
         try:
-            coverage.record(options.inventory_dir, path, content)
+            if same_cluster(deployed.identity(directory), content.ca_keys) is False:
+                self._display.warning(
+                    f"{path} has other CAs than the cluster in {directory / deployed.FILE}, so it belongs to another "
+                    "cluster. Each cluster needs its own directory for its inventory."
+                )
+            else:
+                coverage.record(directory, path, content)
         except StateError as exc:
             self._display.warning(str(exc))
-        deleted = store.prune(path, options.kept, operation.read(options.inventory_dir).started)
+        started = operation.read(directory).started
+        try:
+            deleted = store.prune(path, content.ca_keys, options.kept, started)
+        except StateError as exc:
+            self._display.warning(f"No old snapshot was deleted. {exc}")
         return {
             "changed": True,
             "path": str(path),
@@ -139,7 +151,8 @@ class ActionModule(ControllerAction):
     def _open(self, options: Options, staging: Path, name: str, upload: bool) -> dict[str, Any]:
         path = Path(name).expanduser().absolute()
         if not path.exists() and "/" not in name:
-            newest = store.latest(options.directory) if name == store.LATEST else None
+            cluster = deployed.identity(options.inventory_dir)
+            newest = store.latest(options.directory, cluster) if name == store.LATEST else None
             path = newest or options.directory / name
         identity = options.identity_file(self._loader) if age.is_encrypted(path) else None
         plain, content = store.load(path, staging, identity)

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -15,6 +16,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import kubeconfig
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import git
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 
 # The kubeconfig is written to artifacts/admin.conf next to the inventory, where Kubespray would write it too.
 _FOLDER, _FILE = "artifacts", "admin.conf"
@@ -52,9 +55,14 @@ class ActionModule(ControllerAction):
             str(name): Settled(task_vars["hostvars"][name])
             for name in task_vars["groups"].get("kube_control_plane", ())
         }
+        directory = Path(str(variables["inventory_dir"]))
         try:
             text = kubeconfig.rebuild(
-                str(arguments["slurped"].get("content")), arguments["address"], known, control_plane
+                str(arguments["slurped"].get("content")),
+                deployed.name_of(directory),
+                arguments["address"],
+                known,
+                control_plane,
             )
         except kubeconfig.KubeconfigError as exc:
             raise RefusedError(
@@ -65,6 +73,10 @@ class ActionModule(ControllerAction):
                 f"The administrator's kubeconfig of {host} differs from kubeadm's format, so it was not saved: "
                 f"{exc}. Find out who changed admin.conf on {host}.",
             ) from exc
-        path = Path(str(variables["inventory_dir"])) / _FOLDER / _FILE
+        path = directory / _FOLDER / _FILE
+        if not self._task.check_mode:
+            # update() reports a directory that cannot be written.
+            with suppress(OSError):
+                git.make_private(path.parent)
         before = self.update(path, text)
         return {"changed": text != before, "path": str(path)}

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
@@ -15,7 +16,7 @@ from ansible import context
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift, situation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import (
     is_upgrade,
     wanted_by,
@@ -52,8 +53,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks impor
     provenance,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps import install
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.text import refusals
+from ansible_collections.k8n.cluster.plugins.plugin_utils._live.installed import parse
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import is_word
 
 display = Display()
@@ -68,13 +69,14 @@ class ActionModule(ControllerAction):
         "settings": {"type": "raw", "default": {}},
         "etcd_names": {"type": "dict", "default": {}},
         "nodes": {"type": "list", "elements": "str", "default": []},
+        "probes": {"type": "raw", "default": {}},
         "expected": {"type": "raw", "default": {}},
         "observed": {"type": "raw", "default": {}},
         "installed": {"type": "bool", "default": False},
         "adopt": {"type": "bool", "default": False},
     }
     results = ("settings", "expected")
-    results_of_hosts = ("observed",)
+    results_of_hosts = ("observed", "probes")
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         view = RunView(self, task_vars)
@@ -86,9 +88,9 @@ class ActionModule(ControllerAction):
         )
         if not (heads and folder):
             return {"path": None}
-        # Write state only in a cluster directory, when adopting a cluster, or when converge installs one.
+        # Write state only in a cluster directory, when adopting a cluster, or after an installation.
         marks = (record.FILE, deployed.FILE)
-        is_wanted = arguments["adopt"] or install.RECORD in view.extra
+        is_wanted = arguments["adopt"] or (arguments["installed"] and os.access(folder, os.W_OK))
         if not (is_wanted or any((folder / mark).is_file() for mark in marks)):
             return {"path": None}
         # If kubeadm manages etcd, the inventory may have no etcd group. The control plane hosts are then the members.
@@ -122,6 +124,7 @@ class ActionModule(ControllerAction):
             },
             names=arguments["etcd_names"],
             settings=wanted.settings,
+            ca=_identity(arguments["probes"], heads) or deployed.identity(folder),
             versions=deployed.versions(
                 wanted.kubernetes, wanted.kubespray, before_this, arguments["installed"]
             ),
@@ -199,14 +202,7 @@ class ActionModule(ControllerAction):
         # deployed, and recording them would hide them from plan.
         if not installed and before is None:
             return
-        # Return early if the recorded hosts are still the same, unless some were recorded in format version 1
-        # (`untracked`). Those are rewritten, to add the values of their unchanged settings.
-        if (
-            not installed
-            and before
-            and before.hosts.keys() == {*view.hosts}
-            and not before.untracked
-        ):
+        if not installed and before and before.hosts.keys() == {*view.hosts} and not before.is_due:
             return
         key = recorded.KEY.read(folder)
         verdicts = self._outcome(folder, arguments) if installed else {}
@@ -237,6 +233,12 @@ class ActionModule(ControllerAction):
             display.warning(
                 f"{changes.FILE} was not written, so k8n.cluster.plan may wrongly report changed settings: {exc}"
             )
+
+
+def _identity(probes: Mapping[str, Any], control_plane: Iterable[str]) -> deployed.Identity:
+    found = situation.installed(probes)
+    hosts = filter(None, (parse(found.get(host)) for host in control_plane))
+    return next((each.ca_keys for each in hosts if each.ca_keys), {})
 
 
 def _is_changing(folder: Path) -> bool:

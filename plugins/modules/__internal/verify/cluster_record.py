@@ -30,6 +30,11 @@ extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
+  probes:
+    description: The result of C(k8n.cluster.cluster_probe) for each host, or the name of the registered variable.
+    type: raw
+    default: {}
+    version_added: 0.6.0
   settings:
     description: The result of C(k8n.cluster.kubespray_settings), or the name of the registered variable.
     type: raw

@@ -28,6 +28,12 @@ options:
       - Pass a dictionary keyed by host, or the name of the variable registered on the play's hosts.
     type: raw
     required: true
+  installed:
+    description:
+      - Per-host results of C(k8n.cluster.cluster_probe), whose CAs are compared with the recorded ones. Not needed if
+        O(probes) has results of M(k8n.cluster.node_probe).
+    type: raw
+    default: {}
   settings:
     description:
       - The result of C(k8n.cluster.kubespray_settings).

@@ -87,6 +87,7 @@ def check(
     return [
         *isolated("control_persist_off", _persist, ssh),
         *isolated("control_path_long", _control_path, ssh, targets),
+        *isolated("control_path_shared", _shared, ssh),
         *isolated("ssh_common_args_lost", _common_args, ssh, role_default),
         *isolated(("host_key_checking_off", "known_hosts_discarded"), _keys, ssh),
     ]
@@ -130,6 +131,24 @@ def _control_path(ssh: Ssh, targets: Callable[[], list[Target]]) -> Iterator[Fin
             f"The control path ({origin.said}) is {path} at its longest ({len(path)} characters); ssh refuses to "
             f"connect unless it has {settings.LONGEST_CONTROL_PATH} characters or fewer.",
             _shorter(ssh),
+        )
+
+
+def _shared(ssh: Ssh) -> Iterator[Finding]:
+    words = " ".join(str(given.value or "") for given in ssh.arguments).split()
+    jumps = {"proxyjump", "proxycommand"} & ssh.options.keys() or "-J" in words
+    is_own = ssh.control_path.value or "controlpath" in ssh.options
+    if (
+        ssh.persistent
+        and jumps
+        and not is_own
+        and ssh.control_path_dir.origin.startswith("default")
+    ):
+        yield warn(
+            "control_path_shared",
+            f"The hosts are behind a jump host, but their SSH sockets are in the shared {ssh.control_path_dir.value}. "
+            "An open connection to another network's host with the same address would be used instead.",
+            f"Set {ssh.control_path_dir.place} to a directory for this cluster only, such as ~/.ansible/cp/prod.",
         )
 
 

@@ -38,7 +38,7 @@ from ..deployed.shape import fits
 from ..isolation import isolated_by_place
 from ..model import HOST, INVENTORY, Check, Finding, Judged, Stage, Unknown, by_place
 from ..reasons import NO_SETTINGS
-from . import ahead, live
+from . import ahead, identity, live
 from .wanted import Wanted, is_upgrade, wanted_by
 
 LEFT = "control_plane_left"
@@ -89,7 +89,7 @@ CLUSTER_CHECKS = (
 _STATE = Check(
     _UNREADABLE, "the state files in .k8n can be read", "block", Stage.INVENTORY, INVENTORY
 )
-CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS, _STATE)
+CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS, _STATE, identity.CHECK)
 
 _SILENT = f"No control plane host reported whether a cluster runs there, and there is no {FILE}."
 _GROUPS = {CONTROL_PLANE: "control plane", ETCD: "etcd"}

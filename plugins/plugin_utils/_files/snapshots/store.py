@@ -17,9 +17,9 @@ import posixpath
 import re
 import shutil
 import tempfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from datetime import datetime, timezone
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
@@ -27,6 +27,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archiv
 from .. import private_file
 from . import age, cluster_files
 from .options import IDENTITY, StoreError
+from .owners import Identity, Owners
 
 TIME = "%Y-%m-%dT%H-%M-%SZ"
 # The snapshot kinds, as suffixes after the timestamp in a file name. Each kind is rotated separately.
@@ -62,11 +63,18 @@ def file_name(time: str, content: archive.Archive, encrypted: bool, automatic: b
     return f"{time}{label}.tar.gz{'.age' if encrypted else ''}"
 
 
-def latest(directory: Path) -> Path | None:
-    """The newest snapshot with the Kubernetes keys, or else the newest."""
-    return max(
-        snapshots(directory), key=lambda path: (kind(path) != WITHOUT_KEYS, path), default=None
+def newest_first(directory: Path, cluster: Identity) -> Iterator[Path]:
+    """Yield the snapshots in the directory, except those that are known to belong to another cluster."""
+    owners = Owners(directory)
+    return (
+        path for path in snapshots(directory)[::-1] if owners.belongs(path, cluster) is not False
     )
+
+
+def latest(directory: Path, cluster: Identity) -> Path | None:
+    """The cluster's newest snapshot with the Kubernetes keys, or else its newest."""
+    complete = (path for path in newest_first(directory, cluster) if kind(path) != WITHOUT_KEYS)
+    return next(complete, None) or next(newest_first(directory, cluster), None)
 
 
 def prepare(directory: Path, recipients: Sequence[str]) -> None:
@@ -108,6 +116,10 @@ def add(
     except archive.ArchiveError as exc:
         raise StoreError(f"The fetched snapshot {exc}. It was not stored.") from exc
     path = directory / file_name(name, content, bool(recipients), automatic)
+    # Another cluster that shares the directory may have started its snapshot in the same second.
+    while (time := taken(path)) and path.exists() and not _is_of(path, content):
+        later = (time + timedelta(seconds=1)).strftime(TIME)
+        path = directory / file_name(later, content, bool(recipients), automatic)
     _check_space(directory, source.stat().st_size)
     handle, partial = tempfile.mkstemp(prefix=f"{name}.", suffix=".part", dir=directory)
     try:
@@ -123,13 +135,25 @@ def add(
     return path, content
 
 
-def prune(new: Path, kept: int, unfinished: int | None = None) -> list[Path]:
-    """Keep the newest `kept` snapshots of the same kind as `new` (0 keeps all). Delete and return the rest.
+def _is_of(path: Path, content: archive.Archive) -> bool:
+    return bool(Owners(path.parent).belongs(path, content.ca_keys))
+
+
+def prune(new: Path, cluster: Identity, kept: int, unfinished: int | None = None) -> list[Path]:
+    """Keep the cluster's newest `kept` snapshots of the same kind as `new` (0 keeps all). Delete and return the rest.
 
     `new` is always kept, even if the clock was set back. `unfinished` is the start time of an apply that has not
-    completed. The first snapshot since then is kept too, because it holds the state before that apply.
+    completed. The first snapshot since then is kept too, because it holds the state before that apply. Raises
+    StateError too.
     """
-    others = [path for path in snapshots(new.parent) if path != new and kind(path) == kind(new)]
+    owners, found = Owners(new.parent), snapshots(new.parent)
+    owners.add(new, cluster)
+    owners.save(found)
+    others = [
+        path
+        for path in found
+        if path != new and kind(path) == kind(new) and owners.belongs(path, cluster)
+    ]
     since = [
         path
         for path in others

@@ -27,7 +27,7 @@ def are_clear(lines: Sequence[str], source: str, mistakes: Mistakes) -> bool:
     )
     for number, line in enumerate(lines, 1):
         if (error := _SPREADSHEET_ERROR.match(line)) and mentions_address(line):
-            text = f"{error[1]} is a spreadsheet error, but # also starts a comment; fill in the cell, or remove the row"
+            text = f"{error[1]} is a spreadsheet error, but # also starts a comment; fill in the cell or remove the row"
             found.setdefault("error", (number, text))
         elif line.lstrip().startswith(";") and has_plain_row and mentions_address(line):
             text = "; does not start a comment here; write # to leave the host out, or remove the ;"

@@ -15,7 +15,7 @@ import tarfile
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import backup
-from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots import store
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots import owners, store
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import (
     Options,
     StoreError,
@@ -142,13 +142,16 @@ def test_age_private_key_given_as_recipient_or_identity_path_is_rejected_without
 
 def test_pruning_old_snapshots_never_deletes_the_one_just_taken_or_unrelated_files(tmp_path):
     kept = {f"{NAME}.tar.gz", "2028-01-01T00-00-00Z.tar.gz.age", "0-XYZ.tar.gz"}
+    cluster, known = {"etcd": ["a"]}, owners.Owners(tmp_path)
     for name in (*kept, "2027-01-01T00-00-00Z.tar.gz"):
         (tmp_path / name).touch()
+        known.add(tmp_path / name, cluster)
+    known.save(store.snapshots(tmp_path))
     write_keys(tmp_path / "2027-01-01T00-00-00Z.pki")
-    store.prune(tmp_path / f"{NAME}.tar.gz", 0)
+    store.prune(tmp_path / f"{NAME}.tar.gz", cluster, 0)
     assert len(store.snapshots(tmp_path)) == 3
-    store.prune(tmp_path / f"{NAME}.tar.gz", 2)
-    assert {path.name for path in tmp_path.iterdir()} == kept
+    store.prune(tmp_path / f"{NAME}.tar.gz", cluster, 2)
+    assert {path.name for path in tmp_path.iterdir()} == {*kept, ".clusters.json"}
 
 
 def test_verify_warns_about_a_missing_or_old_snapshot(tmp_path):

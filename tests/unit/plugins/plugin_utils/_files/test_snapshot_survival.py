@@ -15,14 +15,17 @@ import time
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
+from ansible_collections.k8n.cluster.plugins.module_utils._host.x509 import ca_keys
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots import (
     cluster_files,
     store,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import StoreError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 KEYS = {f"ssl/{name}": name.encode() for name in archive.KEYS}
+CLUSTER = {"kubernetes": ca_keys("ca.crt")}
 
 
 def take(root, day, files=KEYS, **options):
@@ -46,15 +49,42 @@ def test_pruning_during_retries_never_deletes_scheduled_snapshots_or_the_pre_cha
     retries = []
     for day in range(4, 12):
         retries.append(take(tmp_path, day, automatic=True)[0])
-        store.prune(retries[-1], 2, store.taken(retries[0]).timestamp())
+        store.prune(retries[-1], CLUSTER, 2, store.taken(retries[0]).timestamp())
     assert store.snapshots(tmp_path / "kept") == [*scheduled, retries[0], *retries[-2:]]
-    assert store.prune(retries[-1], 2) == [retries[0]]
+    assert store.prune(retries[-1], CLUSTER, 2) == [retries[0]]
 
 
 def test_snapshot_without_pki_keys_does_not_cause_a_complete_snapshot_to_be_pruned(tmp_path):
     complete, _content = take(tmp_path, 1)
-    assert store.prune(take(tmp_path, 2, {})[0], 1) == []
-    assert store.latest(tmp_path / "kept") == complete
+    assert store.prune(take(tmp_path, 2, {})[0], CLUSTER, 1) == []
+    assert store.latest(tmp_path / "kept", CLUSTER) == complete
+
+
+def test_clusters_that_share_a_directory_neither_rotate_nor_restore_each_others_snapshots(tmp_path):
+    prod, _content = take(tmp_path, 1)
+    for day in (1, 2, 3):
+        staging, content = take(tmp_path, day, {**KEYS, "ssl/ca.crt": b"another"})
+        store.prune(staging, content.ca_keys, 1)
+    kept = tmp_path / "kept"
+    assert store.snapshots(kept) == [prod, staging]
+    assert archive.read(prod).ca_keys == CLUSTER
+    assert (store.latest(kept, CLUSTER), store.latest(kept, content.ca_keys)) == (prod, staging)
+
+
+def test_encrypted_snapshot_of_an_unknown_cluster_is_not_rotated(tmp_path):
+    new, _content = take(tmp_path, 2)
+    old = new.with_name("2026-01-01T00-00-00Z.tar.gz.age")
+    old.write_bytes(b"age-encryption.org/v1\n")
+    assert store.prune(new, CLUSTER, 1) == []
+
+
+def test_nothing_is_rotated_if_the_list_of_clusters_is_unreadable(tmp_path):
+    old, new = (take(tmp_path, day)[0] for day in (1, 2))
+    (tmp_path / "kept/.clusters.json").write_text("{")
+    with pytest.raises(StateError):
+        store.prune(new, CLUSTER, 1)
+    assert old.exists()
+    assert (tmp_path / "kept/.clusters.json").read_text() == "{"
 
 
 def test_cluster_directory_files_in_a_snapshot_are_restored_but_never_come_from_or_go_to_hosts(

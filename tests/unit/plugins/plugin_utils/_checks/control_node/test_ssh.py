@@ -101,7 +101,7 @@ def test_checks_are_skipped_for_other_connection_plugins() -> None:
     assert {each.reason for each in found if isinstance(each, Skipped)} == {
         "The connection plugin is not ssh."
     }
-    assert len(found) == 5
+    assert len(found) == 6
 
 
 IN_FILE = "in the section [ssh_connection] of /x/k.cfg"
@@ -195,7 +195,7 @@ def test_invalid_control_path_makes_the_check_unknown() -> None:
     ],
 )
 def test_ssh_common_args_overridden_by_kubespray_roles_warn(origin: str, said: str) -> None:
-    given = value("-o ProxyJump=gate", origin)
+    given = value("-o Compression=yes", origin)
     assert check(ssh_common_args=given) == [
         warn(
             "ssh_common_args_lost",
@@ -216,7 +216,7 @@ def test_ssh_common_args_check_is_unknown_if_the_kubespray_roles_cannot_be_read(
 
 
 def test_ssh_common_args_from_the_inventory_pass() -> None:
-    given = value("-o ProxyJump=gate", "var: ansible_ssh_common_args")
+    given = value("-o Compression=yes", "var: ansible_ssh_common_args")
     assert check(ssh_common_args=given) == []
 
 
@@ -276,3 +276,13 @@ def test_known_hosts_file_of_dev_null_warns() -> None:
             "Set UserKnownHostsFile to a known_hosts file for this cluster, as the playbook k8n.cluster.init does.",
         )
     ]
+
+
+@pytest.mark.parametrize(
+    "jump", ["-J gate", "-o ProxyJump=gate", "-o 'ProxyCommand=ssh -W %h:%p gate'"]
+)
+def test_jump_host_with_the_shared_socket_directory_warns(jump):
+    given = value(jump, "var: ansible_ssh_common_args")
+    (found,) = check(ssh_common_args=given)
+    assert (found["id"], found["severity"]) == ("control_path_shared", "warn")
+    assert check(ssh_common_args=given, control_path_dir=value("/cp/prod", "/x/k.cfg")) == []
