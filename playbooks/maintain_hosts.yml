@@ -74,6 +74,7 @@
         progress: true
         pod_selector: "{{ _k8n_host.pod_selector }}"
         attempts: "{{ _k8n_host.attempts }}"
+        force: "{{ _k8n_host.force }}"
         bin_dir: "{{ hostvars[_k8n_maintain.api_host].bin_dir | default(omit) }}"
         kube_config_dir: "{{ hostvars[_k8n_maintain.api_host].kube_config_dir | default(omit) }}"
       delegate_to: "{{ _k8n_maintain.api_host }}"

@@ -13,14 +13,8 @@
   strategy: linear
   tags: [always]
   tasks:
-    - name: Read the cluster name
-      k8n.cluster.kubespray_settings:
-      run_once: true
-      register: __k8n_settings
-
     - name: Ask for the cluster name as confirmation
       k8n.cluster.cluster_reset:
-        settings: __k8n_settings
       run_once: true
       any_errors_fatal: true
       register: __k8n_reset
@@ -31,13 +25,19 @@
 
 # If the snapshot fails, nothing is reset: its play has a single host, and Ansible ends a run when all hosts of a play
 # fail.
-- name: Take an etcd snapshot if requested
+- name: Take an etcd snapshot unless it was declined
   ansible.builtin.import_playbook: k8n.cluster.snapshot
   when: __k8n_reset.snapshot | default(false) is truthy
   # The value of __k8n_reset if the confirmation was skipped. It is set here rather than with a default() filter,
   # because this variable outranks any fact of the same name that an untrusted host returns.
   vars:
     __k8n_reset: {}
+    _k8n_only_with_data: true
+
+- name: Keep the firewall of the hosts
+  ansible.builtin.import_playbook: __internal/keep_firewall.yml
+  vars:
+    _k8n_resets: true
 
 - name: Evaluate Kubespray's own checks
   ansible.builtin.import_playbook: k8n.cluster.audit
@@ -86,14 +86,9 @@
   tasks:
     # Keep the state files if the reset failed on any host. That host still runs its part of the cluster, so later runs
     # must still compare the inventory with the recorded state.
-    - name: Remove the cluster's state files
-      ansible.builtin.file:
-        path: "{{ __k8n_reset.directory }}/.k8n/{{ item }}"
-        state: absent
-      loop: [deployed.json, hosts.json, settings.json, plan.json, facts, maintain.json, operation.json, restore.json]
-      delegate_to: localhost
-      vars:
-        ansible_become: false
+    - name: Remove the cluster's state files, and move its credentials aside
+      k8n.cluster.cluster_reset:
+        done: true
       run_once: true
       when:
         - __k8n_reset.confirmed | default(false) is truthy

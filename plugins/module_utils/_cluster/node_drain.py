@@ -26,7 +26,11 @@ class KubectlError(Exception):
 
 
 def drain(
-    kubectl: Kubectl, node: str, selector: str, attempts: Sequence[Mapping[str, Any]]
+    kubectl: Kubectl,
+    node: str,
+    selector: str,
+    attempts: Sequence[Mapping[str, Any]],
+    force: bool = True,
 ) -> bool:
     """Cordon and drain a node, trying each of `attempts` in turn. Return whether anything changed.
 
@@ -35,7 +39,7 @@ def drain(
     changed = _set_schedulable(kubectl, "cordon", node, _CORDON_RETRIES)
     for number, each in enumerate(attempts, 1):
         argv = [
-            "drain", node, "--force", "--ignore-daemonsets", "--delete-emptydir-data",
+            "drain", node, *(["--force"] if force else []), "--ignore-daemonsets", "--delete-emptydir-data",
             f"--grace-period={each['grace_period']}", f"--timeout={each['timeout']}",
         ]  # fmt: skip
         argv += [f"--pod-selector={selector}"] if selector else []

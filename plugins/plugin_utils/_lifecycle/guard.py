@@ -26,6 +26,7 @@ from .run_view import RunView
 
 _NOT_MOVED = "Kubespray does not move the existing data."
 _RECREATED = "If the registry's PersistentVolumeClaim cannot be updated, Kubespray deletes it with the stored images."
+_OUT_OF_SIGHT = "The cluster would lose that value."
 _DETECTED = ("calico_datastore", "etcd")
 _CLAIM = ("registry_disk_size", "registry_storage_access_mode", "registry_storage_class")
 # The variables that select where data is stored, so that changing one leaves the existing data behind. Each maps to the
@@ -87,6 +88,15 @@ def risks_of(
             risks, history, {host: answers[host] for host in live if host in history.digests}
         )
     return [*dict.fromkeys(risks)]
+
+
+def out_of_sight(history: History, names: Collection[str]) -> list[Risk]:
+    """Return a risk for each of these changed variables whose source this run lacks."""
+    return [
+        Risk(name, f"it was set in {source}, which this run lacks", _OUT_OF_SIGHT)
+        for name, source in history.out_of_sight().items()
+        if name in names
+    ]
 
 
 def unread(control_plane: Sequence[str], states: Mapping[str, Any]) -> list[str]:
@@ -233,11 +243,16 @@ def _only_adds(history: History, name: str, host: str) -> bool:
 def refusals(risks: Sequence[Risk], confirmed: Collection[str]) -> list[Refusal]:
     """Return a refusal for each risk that the user has not confirmed."""
     names = ",".join(dict.fromkeys(risk.variable for risk in risks))
-    fix = (
-        "Restore the value that the cluster uses; a missing -e @FILE is a common cause. To make the change anyway, "
-        f"add: -e {CONFIRM}={names}"
-    )
-    return [(_sentence(risk), fix) for risk in risks if risk.variable not in confirmed]
+    anyway = f"To make the change anyway, add: -e {CONFIRM}={names}"
+    unseen = "Pass that option again, or get that file. Settings in committed group_vars cannot be left out."
+    return [
+        (
+            _sentence(risk),
+            f"{unseen if risk.consequence == _OUT_OF_SIGHT else 'Restore the value that the cluster uses.'} {anyway}",
+        )
+        for risk in risks
+        if risk.variable not in confirmed
+    ]
 
 
 def confirmations(risks: Sequence[Risk], confirmed: Collection[str]) -> list[str]:

@@ -25,7 +25,7 @@ AUTO_APPROVE = "k8n_auto_approve"
 
 
 class Options(NamedTuple):
-    """The user's plan options. `confirmed` lists Kubespray variables; `budgets` are NAMESPACE/NAME."""
+    """The user's plan options. `confirmed` lists what a refusal has named; `budgets` are NAMESPACE/NAME."""
 
     confirmed: tuple[str, ...] = ()
     repair: bool = False
@@ -59,7 +59,7 @@ def read(extra: Mapping[str, Any], variables: Mapping[str, Any]) -> Options:
     k8n_confirm and k8n_repair count only as extra variables: in group_vars they would apply to every run.
     """
     return Options(
-        name_list(extra, CONFIRM, "VARIABLE"),
+        name_list(extra, CONFIRM, "NAME"),
         flag(extra, REPAIR),
         name_list(variables, ACCEPT_BUDGETS, "NAMESPACE/NAME"),
         flag(variables, FULL_RUN),
@@ -81,7 +81,9 @@ def name_list(variables: Mapping[str, Any], variable: str, form: str) -> tuple[s
     value = variables.get(variable) or []
     names = value.replace(",", " ").split() if isinstance(value, str) else value
     if not isinstance(names, (list, tuple)) or not all(
-        isinstance(name, str) and is_word(name) and name.count("/") == form.count("/")
+        isinstance(name, str)
+        and is_word(name)
+        and (variable == CONFIRM or name.count("/") == form.count("/"))
         for name in names
     ):
         raise RefusedError(

@@ -22,7 +22,11 @@ STATE = StateFile(
 
 
 def of(
-    plan: Plan, health: Health, settings: Sequence[str], has_pending: bool = False
+    plan: Plan,
+    health: Health,
+    settings: Sequence[str],
+    has_pending: bool = False,
+    is_compared: bool = True,
 ) -> dict[str, Any]:
     """Summarize a plan. The outcome is the first matching entry of `outcomes`."""
     outcomes = {
@@ -30,6 +34,7 @@ def of(
         "changes": plan.steps,
         "unhealthy": health.blocking,
         "drifted": health.drift or has_pending,
+        "not_compared": not is_compared,
     }
     return {
         "outcome": next((name for name, found in outcomes.items() if found), "no_changes"),

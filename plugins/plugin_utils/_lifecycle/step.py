@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from .._live.cluster import Cluster
+from .._text.fixes import Caution
 from . import playbooks
 from .context import Execution, PlanContext, RecoveryContext, RunContext, UpgradeContext
 from .messages import Refusal
@@ -38,8 +39,8 @@ class Step(ABC):
     """A step of a plan: one playbook for some hosts. Class methods plan steps; fields are saved in plan.json.
 
     `addresses` holds the addresses of the hosts that are being removed. `effects` are sentences for the user. They are
-    ignored when a step is compared with a saved one, because they name pods, which change. `loses` lists the pods that
-    are deleted permanently, with their data.
+    ignored when a step is compared with a saved one, because they name pods, which change. `loses` lists the pods and
+    manual edits that are lost for good.
 
     `through` is the remaining etcd member that takes the snapshot. `members` and `heads` are the hosts of the groups
     etcd and kube_control_plane when the step was planned, in order.
@@ -63,8 +64,6 @@ class Step(ABC):
     changes_etcd_members: ClassVar[bool] = False
     # Whether the step resets hosts, which the user must confirm with the cluster name.
     resets_hosts: ClassVar[bool] = False
-    # Whether the step can discard data without a confirmation of its own. k8n_auto_approve does not cover it.
-    needs_review: ClassVar[bool] = False
     # Whether the executor runs it as a Trial: saved first, in waves, and rolled back after a failure.
     is_protected: ClassVar[bool] = False
     needs_ready_hosts: ClassVar[bool] = True
@@ -162,6 +161,11 @@ class Step(ABC):
     def first_run(self) -> tuple[str, ...]:
         """An extra command that runs first if this is the plan's first step."""
         return ()
+
+    @property
+    def needs_review(self) -> bool:
+        """Whether the newly planned step can lose something or needs a decision, so that a person must approve it."""
+        return bool(self.loses) or any(isinstance(each, Caution) for each in self.effects)
 
     @property
     def title(self) -> str:

@@ -15,6 +15,7 @@ from types import MappingProxyType
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 
+from .._checks.commands import redeploy
 from .._checks.deployed.model import ADOPT, PLAN
 from .._kubespray.settings.recorded import KEY
 from .._text.fixes import command_lines, fix_lines
@@ -38,12 +39,14 @@ def lines(
     found: health.Health = health.HEALTHY,
     review: Iterable[str] = (),
     not_in_effect: Mapping[str, Verdict] = MappingProxyType({}),
+    uncompared: Sequence[str] = (),
 ) -> Iterator[str]:
     """Yield the output lines of a plan.
 
     `times` maps step kinds to their last duration in seconds. `compared` is false if the deployed settings are unknown.
     """
-    yield _headline(plan, compared, found, any(each.fix for each in not_in_effect.values()))
+    has_pending = any(each.fix for each in not_in_effect.values())
+    yield _headline(plan, compared and not uncompared, found, has_pending)
     for number, step in enumerate(plan.steps, 1):
         yield f"\n{number}. {step.title}"
         variables = f" -e '{json.dumps(step.variables)}'" if step.variables else ""
@@ -68,8 +71,11 @@ def lines(
         yield f"\netcd: {plan.etcd}{'' if moves else ' No step changes its members.'}"
     if not compared:
         yield Fix(
-            f"\nCannot detect changed settings: there is no {changes.FILE} yet. The next k8n.cluster.deploy writes it.",
-            [on_control_node(ADOPT, purpose="If the cluster already has the current settings")],
+            f"\nCannot detect changed settings: there is no {changes.FILE} yet.",
+            [
+                on_control_node(ADOPT, purpose="If the cluster already has the current settings"),
+                redeploy(purpose="To apply all settings"),
+            ],
         )
     # Show findings only for an empty plan. Otherwise they repeat what the plan fixes, such as an unjoined host.
     if not plan.steps and not plan.refused:
@@ -90,9 +96,10 @@ def _headline(plan: Plan, compared: bool, found: health.Health, has_pending: boo
         return f"PLAN: no steps, but there is drift on {counted(len(found.drift), 'host')}."
     if has_pending:
         return "PLAN: no steps, but not every setting is in effect."
-    has = "hosts and the settings" if compared else "hosts"
+    if not compared:
+        return "PLAN: no steps, but not every setting could be compared."
     warnings = f" See {counted(len(found.warnings), 'warning')} below." if found.warnings else ""
-    return f"PLAN: nothing to do. The cluster matches the {has} in the inventory.{warnings}"
+    return f"PLAN: nothing to do. The cluster matches the hosts and the settings in the inventory.{warnings}"
 
 
 def settings(changed: Sequence[str], uncompared: Sequence[str]) -> Iterator[str]:
@@ -103,7 +110,7 @@ def settings(changed: Sequence[str], uncompared: Sequence[str]) -> Iterator[str]
     if uncompared:
         yield (
             f"\nSecrets not compared: {some(uncompared)}. They were not recorded with the {KEY.path} of this "
-            "directory. The next deploy or adopt records them."
+            "directory. Copy that file from the control node that recorded them."
         )
 
 

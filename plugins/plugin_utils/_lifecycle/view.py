@@ -18,6 +18,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 from .._ansible.refused import RefusedError
 from .._ansible.settled import Settled
 from .._checks.deployed import drift
+from .._checks.settings import wrong
 from .._checks.settings.wanted import is_upgrade, wanted_by
 from .._files.snapshots import store
 from .._files.snapshots.options import Options as SnapshotOptions
@@ -72,6 +73,7 @@ class View(LiveView):
         baseline = drift.finished(drift.STATE.read(self.folder) or {}, self.record)
         operations = operation.read(self.folder)
         self.begun, self.is_applying = operations.upgrade, bool(operations.started)
+        self.is_installing = operation.UP in operations.unfinished
         self.unfinished = rollback.read(self.folder)
         self.snapshot = _newest_snapshot(self.groups, self.hostvars)
 
@@ -82,6 +84,9 @@ class View(LiveView):
         self.invalid = upgrade.problems(
             settings.get("problems", ()), self.check_options.levels, upgrades
         )
+        self.overridden = [
+            each for each in settings.get("problems", ()) if each["id"] == wrong.OVERRIDDEN
+        ]
         self.given = options.read(self.extra, Settled(self.hostvars[self.hosts[0]]))
         # Read serial only from play and extra variables: as a play keyword, it does not see inventory variables.
         if upgrades and "serial" in {*action._task.get_play().vars, *self.extra}:
@@ -176,6 +181,7 @@ class View(LiveView):
             unused=effects.unused,
             removable=effects.removable,
         )
+        risks += guard.out_of_sight(history, changed.hosts)
         lines = [
             f"{name}: recorded as deployed, but {why}" for name, why in effects.contradicted.items()
         ]
@@ -220,7 +226,9 @@ def _newest_snapshot(
     groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, Any]
 ) -> Path | None:
     try:
-        return max(store.snapshots(SnapshotOptions(groups, hostvars).directory), default=None)
+        where = SnapshotOptions(groups, hostvars)
+        found = store.newest_first(where.directory, deployed.identity(where.inventory_dir))
+        return next(found, None)
     except (StoreError, OSError) as exc:
         raise RefusedError("", f"Cannot list the snapshots: {exc}") from exc
 

@@ -22,6 +22,10 @@ from .lines import wrapped
 from .outside import printable
 
 
+class Caution(Fix):
+    """A sentence of a plan that names a loss, or leaves a decision to its reader. Only a person may approve it."""
+
+
 def printable_fix(fix: str) -> Fix:
     """Return the fix with its text on one printable line, so that data from a host cannot pose as a command."""
     fix = Fix(fix)

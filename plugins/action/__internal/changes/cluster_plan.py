@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import is_imported
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import selection as selected
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.contract import check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.options import (
@@ -64,7 +64,7 @@ class ActionModule(ControllerAction):
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         converges = arguments["converge"]
         # A --limit in the user's playbook is usually meant for its other plays, which a refusal would stop.
-        may_skip = converges and is_imported("k8n.cluster.converge")
+        may_skip = converges and selected.is_users_playbook()
         if may_skip and (left_out := RunView(self, task_vars).excluded(arguments["left_out"])):
             display.warning(
                 f"The cluster was not compared or changed, because --limit excludes {some(left_out)}. "

@@ -18,11 +18,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation, rollback
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed, groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import recorded
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import reset
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import progress
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.options import flag
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery.restore import model
 
 display = Display()
@@ -31,8 +32,7 @@ display = Display()
 class ActionModule(ControllerAction):
     """Action plugin whose logic is in plugin_utils/_lifecycle/reset."""
 
-    spec: ClassVar = {"settings": {"type": "raw", "required": True}}
-    results = ("settings",)
+    spec: ClassVar = {"done": {"type": "bool", "default": False}}
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         if context.CLIARGS.get("subset"):
@@ -43,19 +43,39 @@ class ActionModule(ControllerAction):
             )
         hosts = groups.hosts(task_vars["groups"])
         folder = Path(str(task_vars["hostvars"][hosts[0]]["inventory_dir"]))
+        if arguments["done"]:
+            try:
+                return {"changed": reset.clear(folder, folder / "credentials")}
+            except OSError as exc:
+                raise RefusedError(
+                    "",
+                    f"The hosts are reset, but {exc.filename} cannot be removed: {exc.strerror}.",
+                ) from exc
         record = deployed.STATE.read(folder)
         # Read each state file first: a reset must not delete one that it cannot parse.
-        for file in (drift.STATE, recorded.STATE, operation.STATE, progress.STATE, model.STATE):
+        for file in (
+            drift.STATE,
+            recorded.STATE,
+            operation.STATE,
+            progress.STATE,
+            model.STATE,
+            rollback.STATE,
+        ):
             file.read(folder)
-        name = reset.name_of(record, arguments["settings"])
+        name = deployed.name_of(folder)
         say(
             "\n"
             + "\n".join(reset.lines(name, hosts, record))
             + f"\n\n{reset.identity(folder, hosts)}\n"
         )
         if self._task.check_mode:
-            return {"confirmed": False, "snapshot": False, "directory": str(folder)}
+            return {"confirmed": False, "snapshot": False}
         # Accept the confirmation only as an extra variable: in group_vars it would confirm every run.
-        given = load_extra_vars(self._loader).get(reset.VARIABLE)
-        snapshot = reset.confirmed(name, given, display)
-        return {"confirmed": True, "snapshot": snapshot, "directory": str(folder)}
+        extra = load_extra_vars(self._loader)
+        wanted = flag(extra, reset.SNAPSHOT, True)
+        if snapshot := reset.confirmed(name, extra.get(reset.VARIABLE), display, wanted):
+            say(
+                "A snapshot is taken first if an etcd member has data. To reset without one, add: "
+                f"-e {reset.SNAPSHOT}=false"
+            )
+        return {"confirmed": True, "snapshot": snapshot}

@@ -29,14 +29,16 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, quorum, roles
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import reset
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import reset, text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import (
     child,
     options,
+    refusals,
     survey,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance.plan import Request
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance.roll import Roll
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 
 display = Display()
 
@@ -78,8 +80,15 @@ class ActionModule(ControllerAction):
             runs.announce(f"\n{reset.identity(directory, [*request.zones])}")
             if not check_mode:
                 asks = hosts and not streams.in_runner()
-                if asks and terminal.agreed(display, "Start the maintenance?", False) is False:
+                agreed = terminal.agreed(display, "Start the maintenance?", False) if asks else None
+                if agreed is False:
                     raise RefusedError("", "Cancelled. Nothing changed.")
+                confirmed = RunView(self, task_vars).confirmed
+                if not agreed and (refused := [*refusals.unconfirmed(plan, confirmed)]):
+                    raise RefusedError(
+                        "\n".join(text.refusals(refused)),
+                        "The maintenance was refused. Nothing changed.",
+                    )
                 started = True
                 with attempt.recorded(directory, operation.MAINTAIN):
                     hosts = roll.execute(plan)

@@ -15,23 +15,23 @@ description:
     terminal.
   - To skip the prompt, set the extra variable C(k8n_reset) to the cluster name. The variable is ignored in
     C(group_vars).
-  - The name comes from C(.k8n/deployed.json), otherwise from Kubespray's C(cluster_name).
+  - The name is that of the inventory's directory.
   - The playbook C(k8n.cluster.reset) performs the actual reset.
   - Runs on the control node and contacts no host. Run it once, with C(run_once).
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
-  settings:
-    description: The result of C(k8n.cluster.kubespray_settings), or the name of the registered variable.
-    type: raw
-    required: true
+  done:
+    description: Whether the hosts are reset. If so, the state files are deleted and the credentials moved aside.
+    type: bool
+    default: false
+    version_added: 0.6.0
 """
 
 EXAMPLES = r"""
 - name: Show what will be deleted and prompt for the cluster name
   k8n.cluster.cluster_reset:
-    settings: settings
   run_once: true
   any_errors_fatal: true
 """
@@ -42,12 +42,7 @@ confirmed:
   returned: success
   type: bool
 snapshot:
-  description: Whether the user chose to take an etcd snapshot first. This is offered only on a terminal.
+  description: Whether to take an etcd snapshot first.
   returned: success
   type: bool
-directory:
-  description: The inventory directory. Host facts cannot override it.
-  returned: success
-  type: str
-  sample: /home/me/prod
 """

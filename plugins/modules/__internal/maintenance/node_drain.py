@@ -13,7 +13,7 @@ author:
   - The k8n maintainers (@k8n)
 description:
   - Runs kubectl as root on a control plane host, against that host's own API server.
-  - Like Kubespray's drain, it deletes C(emptyDir) data and pods that have no controller.
+  - Like Kubespray's drain, it deletes C(emptyDir) data.
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
@@ -57,6 +57,11 @@ options:
     type: int
     default: 0
     version_added: 0.4.0
+  force:
+    description: Whether to delete pods that have no controller. Otherwise such a pod fails the drain.
+    type: bool
+    default: true
+    version_added: 0.6.0
   pod_selector:
     description: A label selector that limits the drain.
     type: str
@@ -153,6 +158,7 @@ def main() -> None:
                 "required": True,
                 "choices": ["drained", "uncordoned", "recorded", "recovered"],
             },
+            "force": {"type": "bool", "default": True},
             "pod_selector": {"type": "str", "default": ""},
             "attempts": {"type": "list", "elements": "dict", "default": [], "options": attempt},
             **LOGIN,
@@ -174,7 +180,9 @@ def main() -> None:
     records, waiting = evicted.Records(given["kube_config_dir"], listed), []
     try:
         if state == "drained":
-            changed = node_drain.drain(kubectl, node, given["pod_selector"], given["attempts"])
+            changed = node_drain.drain(
+                kubectl, node, given["pod_selector"], given["attempts"], given["force"]
+            )
         elif state == "uncordoned":
             changed = node_drain.uncordon(kubectl, node)
         elif state == "recorded" and not module.check_mode:

@@ -19,6 +19,7 @@ from typing import Any
 
 import yaml
 
+from ..._text.fixes import Caution
 from ..assertions.names import strings
 from ..index.parsing import Loader
 from ..index.tasks import Playbook, Task
@@ -82,7 +83,8 @@ def announcements(
     """
     for cause, task in listed(playbook):
         decided = decision(task) or {
-            "announce": f"Not reviewed, and may delete or restart something: {title(task)}."
+            "announce": f"Not reviewed, and may delete or restart something: {title(task)}.",
+            "review": True,
         }
         if (
             "announce" in decided
@@ -90,7 +92,7 @@ def announcements(
             and (cause.source in changed or not decided.get("on_change"))
             and False not in (conditions.runs(cause), conditions.runs(task))
         ):
-            yield decided["announce"]
+            yield (Caution if decided.get("review") else str)(decided["announce"])
 
 
 @cache

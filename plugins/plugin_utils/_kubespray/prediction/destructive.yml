@@ -4,7 +4,8 @@
 # A decision for each task and handler of Kubespray that deletes or restarts something. tasks are wildcard patterns of
 # "FILE: TASK NAME" below roles/; the first decision that matches counts.
 #   guarded: the task can delete user data; the value explains how that is prevented
-#   announce: a sentence for the plan, if the task can run. With on_change, only if it follows from a changed setting
+#   announce: a sentence for the plan, if the task can run. With on_change, only if it follows from a changed setting.
+#     With review, k8n_auto_approve does not cover the plan
 #   harmless: why the plan need not mention it
 - guarded: apply skips the task, and namespace_guard refuses any other run.
   tasks: ["*/cert_manager/*: *Remove legacy namespace"]
@@ -27,6 +28,7 @@
   on_change: true
   tasks: ["kubernetes/control-plane/handlers/*: *Remove * container*"]
 - announce: Cilium's old objects are deleted, and the pod network is down until it is installed again.
+  review: true
   tasks: ["network_plugin/cilium/*: *Delete Old Resource"]
 - announce: The kubelet restarts if its configuration changes; pods keep running.
   on_change: true
@@ -35,6 +37,7 @@
   on_change: true
   tasks: ["container-engine/*/handlers/*", "container-engine/cri-o/*: *trigger service restart*"]
 - announce: If CRI-O's default runtime changes, all pods on all nodes are removed at once.
+  review: true
   tasks: ["container-engine/cri-o/*: Cri-o | [Ss]top *"]
 - announce: NetworkManager or systemd-resolved restarts on all hosts that use it.
   on_change: true
@@ -57,6 +60,7 @@
 - announce: The hosts' packages are upgraded, and the hosts may reboot.
   tasks: ["upgrade/system-upgrade/*: Reboot *"]
 - announce: Packages that conflict with Docker, such as podman, are uninstalled.
+  review: true
   tasks: ["container-engine/docker/tasks/pre-upgrade.yml: *"]
 - harmless: The step describes it, with the pods or members concerned.
   tasks:

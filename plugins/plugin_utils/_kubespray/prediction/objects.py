@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.addon_objects
     EDITED,
     TOO_LARGE,
 )
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.entries import normal
 
 from ..index.source import Index
 from ..index.tasks import Task
@@ -30,9 +31,13 @@ from .outputs import Output
 from .overwrites import Edit, Files, Templates, Texts
 from .whole_files import destination
 
-# kubeadm writes this ConfigMap, and replaces the _UNSET values with its own defaults.
+# kubeadm writes this ConfigMap. It lists every field, with an empty value if the template has none.
 _KUBE_PROXY = "ConfigMap/kube-system/kube-proxy"
-_UNSET = ("", "0", "0.000s", "[]", "{}", "null")
+_UNSET = ("", "0", "0.000s", "[]", "{}", "null", "false")
+# The only fields for which kubeadm replaces an empty value with a default.
+_DEFAULTED = re.compile(
+    r":\.?(?:bindAddress|clusterCIDR|clientConnection\.kubeconfig|featureGates.*)$|kubeconfig\.conf"
+)
 _READ = re.compile(r"(ConfigMap|(DaemonSet|Deployment)\.apps)/kube-system/")
 _ROLES = ("kubernetes-apps", "network_plugin")
 
@@ -94,10 +99,11 @@ class Objects(Templates):
 
     def _survives(self, edit: Edit) -> bool:
         # Do not report a checksum field: it is derived from a ConfigMap, which is compared separately.
-        if "checksum" in edit.name:
+        if "checksum" in edit.name or edit.name in (EDITED, TOO_LARGE):
             return True
         if edit.path == _KUBE_PROXY:
-            return edit.written in _UNSET
+            written, live = (normal(edit.name, each) for each in (edit.written, edit.value))
+            return written in _UNSET and (live in _UNSET or bool(_DEFAULTED.search(edit.name)))
         file = edit.name.partition(":")[0]
         names = [name for name, _value in self._now[edit.path] if name.startswith(f"{file}:")]
         return not edit.written and (not names or UNKNOWN in "".join(names))

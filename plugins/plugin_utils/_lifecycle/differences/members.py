@@ -19,7 +19,7 @@ from typing import NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
 
-from ..._checks.commands import playbook
+from ..._checks.commands import playbook, redeploy
 from ..._inventory.deployed import FILE, Deployed
 from ..._inventory.quorum import majority
 from ..._inventory.roles import CONTROL_PLANE, ETCD
@@ -130,7 +130,7 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
                 "Finish the first installation, or list the current members in the inventory and adopt the cluster "
                 "before you change them.",
                 [
-                    playbook("deploy", purpose="If the first installation was interrupted"),
+                    redeploy(purpose="If the first installation was interrupted"),
                     playbook("adopt", purpose="Otherwise"),
                 ],
             ),

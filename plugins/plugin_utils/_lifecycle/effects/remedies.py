@@ -24,6 +24,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ownership imp
 from ..._kubespray.prediction.difference import Change, patterns
 from ..._kubespray.prediction.outputs import Output
 from ..._kubespray.settings.values import Values
+from ..._text.fixes import Caution
 from .model import CHECKPOINT
 
 # Matches the files that still have an effect after their setting is removed, and so must be deleted. Any other leftover
@@ -87,7 +88,8 @@ def described(target: str) -> str:
 
 def sentence(action: str, target: str) -> str:
     is_object = action in ("object", "recreate", "rollout")
-    return _SENTENCES[action].format(*([described(target)] if is_object else target.split("=", 1)))
+    text = _SENTENCES[action].format(*([described(target)] if is_object else target.split("=", 1)))
+    return Caution(text) if action == CHECKPOINT else text
 
 
 def stays_active(leftover: Output) -> bool:

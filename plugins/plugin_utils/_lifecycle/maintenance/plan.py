@@ -46,6 +46,8 @@ class Plan(NamedTuple):
     loads: waves.Loads = MappingProxyType({})
     # The hosts that are taken out of an interrupted wave (see postponed()). Cleared once they are uncordoned.
     leaving: Sequence[str] = ()
+    # The pods that nothing recreates, by host. The drain of any other host stops at such a pod.
+    loses: Mapping[str, Sequence[str]] = MappingProxyType({})
 
     @property
     def wave_size(self) -> int:
@@ -112,6 +114,17 @@ class Plan(NamedTuple):
             loads={
                 host: load if options[host].attempts else load.undrained()
                 for host, load in waves.loads(by_host).items()
+            }
+        )
+
+    def losing(self, forecast: Mapping[str, Any]) -> Plan:
+        """Return a copy of the plan that knows which pods its drains delete for good."""
+        drained = {host: self.drain(host, forecast) for host in self.pending}
+        return self._replace(
+            loses={
+                host: each["lost"]
+                for host, each in drained.items()
+                if each and each["lost"] and self.needs_downtime(host)
             }
         )
 

@@ -18,10 +18,11 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.maintenance i
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, fix_of, on_host
 
 from ..._text.fixes import for_host
+from ..._text.outside import word
 from ..._text.words import some
 from ..draining import drains
 from ..messages import VERIFY, Refusal
-from ..options import DEAD
+from ..options import CONFIRM, DEAD
 from .options import NEVER
 from .plan import Plan
 from .survey import Survey
@@ -158,4 +159,15 @@ def untested(survey: Survey, hosts: Collection[str]) -> Iterator[Refusal]:
         yield (
             f"The workload test is incomplete on {some(found)}: {survey.untested[found[0]]}.",
             "Fix the cause. To maintain hosts without the test, add: -e k8n_verify_workload=false",
+        )
+
+
+def unconfirmed(plan: Plan, confirmed: Collection[str]) -> Iterator[Refusal]:
+    """Refuse to delete pods that nothing recreates. This applies if nobody has approved the plan at a prompt."""
+    pods = [pod for each in plan.loses.values() for pod in each]
+    if left := [pod for pod in pods if pod not in confirmed]:
+        names = ",".join(dict.fromkeys([*confirmed, *map(word, pods)]))
+        yield (
+            f"No controller recreates these pods, and there is no terminal to confirm their loss: {some(left)}.",
+            f"Move or delete them, or leave their hosts out with --limit. To lose them, add: -e {CONFIRM}={names}",
         )

@@ -87,7 +87,7 @@ class Roll:
         saved = progress.load(self.directory, request.options, alive, obsolete, cordoned)
         plan = Plan(request, saved, survey, systems(results))
         forecast = self._forecast(plan)
-        plan = plan.knowing(forecast)
+        plan = plan.knowing(forecast).losing(forecast)
         plan = plan._replace(leaving=plan.postponed(forecast))
         findings = health.lines("UNHEALTHY", plan.survey.findings.blocking)
         self.say("\n".join([*describe(plan, forecast), *findings]))
@@ -273,6 +273,7 @@ class Roll:
                 # Skip the post-maintenance hooks of a postponed host, which has not been maintained yet.
                 **({"hooks": []} if host in plan.leaving else {}),
                 "node": plan.survey.node_name(host),
+                "force": host in plan.loses,
                 "apt": work.update
                 and not each.worked
                 and plan.systems[host].package_manager == "apt",

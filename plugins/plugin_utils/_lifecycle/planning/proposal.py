@@ -77,7 +77,8 @@ def propose_first(view: View) -> Proposal:
         return propose(view)
     stored = view.stored.steps if view.stored and view.is_applying else ()
     made = model.Plan((Install(tuple(view.hosts), "deploy"),), (), "", view.digest)
-    if view.situation.hosts.established and not any(isinstance(each, Install) for each in stored):
+    resumes = view.is_installing or any(isinstance(each, Install) for each in stored)
+    if view.situation.hosts.established and not resumes:
         made = made._replace(steps=(), refused=(_UNRECORDED,))
     return Proposal(_with_faults(made, view), view, health.HEALTHY, None, (), ())
 
@@ -231,8 +232,12 @@ def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
         step.members for step in made.steps
     ):
         refused += edits.refusals(view.given.confirmed)
-    if refused:
-        made = made._replace(steps=(), refused=(*made.refused, *refused))
+    lost = edits.losses(view.given.confirmed)
+    steps = tuple(
+        replace(step, loses=(*step.loses, *lost)) if step.configures_cluster else step
+        for step in made.steps
+    )
+    made = made._replace(steps=() if refused else steps, refused=(*made.refused, *refused))
     return made, [*edits.lines, *edits.unchecked, *asserted.lines]
 
 

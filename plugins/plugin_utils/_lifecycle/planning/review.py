@@ -15,13 +15,18 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    fix_of,
+    on_control_node,
+)
 
 from ..._ansible import terminal
 from ..._ansible.refused import RefusedError
 from ..._checks.deployed.model import APPLY, PLAN
 from ..._files.state import git, operation, rollback
 from ..._files.state.store import StateError
+from ..._inventory import deployed
 from ..._progress import journal
 from ..._text.words import some
 from .. import guard, model, reset, result, run, text
@@ -79,7 +84,11 @@ class Review:
             made, proposal = _while_running(made, proposal)
         self._show(made, proposal)
         summary = result.of(
-            made, findings, settings.lines, any(each.fix for each in settings.open.values())
+            made,
+            findings,
+            settings.lines,
+            any(each.fix for each in settings.open.values()),
+            settings.changed.compared and not settings.uncompared,
         )
         self._report(folder, summary)
         if made.refused and not made.steps:
@@ -141,9 +150,9 @@ class Review:
         said = "No saved plan, and no terminal to confirm one" if agreed is None else "Stopped"
         advice = "Run k8n.cluster.plan first, then k8n.cluster.apply."
         if risky := [step.title for step in made.steps if step.needs_review and self.auto_approve]:
-            advice += f" {AUTO_APPROVE} does not cover a step that can lose data: {some(risky)}."
+            advice += f" {AUTO_APPROVE} does not cover a step that can lose data or needs a decision: {some(risky)}."
         elif self.arguments.get("converge") and agreed is None:
-            advice += f" To apply every plan without a review, set {AUTO_APPROVE}: true."
+            advice += f" To apply harmless plans without a review, set {AUTO_APPROVE}: true."
         raise RefusedError("", f"{said}. Nothing was changed. {advice}")
 
     def _ask_before_reset(self, hosts: Sequence[str], view: View) -> None:
@@ -151,7 +160,7 @@ class Review:
 
         A line deleted from the inventory by accident must not wipe a host, even if a script runs plan and apply.
         """
-        name = reset.name_of(view.record, self.arguments["settings"])
+        name = deployed.name_of(view.folder)
         self.say(f"RESET: {some(hosts)} of the cluster {name}.\n")
         given = view.extra.get(reset.VARIABLE)
         reset.named(name, given, self.display, "it" if len(hosts) == 1 else "them")
@@ -167,6 +176,9 @@ class Review:
         review = [
             *text.settings(settings.lines, settings.uncompared),
             *proposal.overwritten,
+            *text.refusals(
+                ((each["message"], fix_of(each)) for each in proposal.view.overridden), "WARNING"
+            ),
             *text.refusals(proposal.foreseen, "APPLY WILL STOP"),
             *guard.confirmations(settings.risks, proposal.view.given.confirmed),
         ]
@@ -180,7 +192,9 @@ class Review:
         compared = (
             settings.changed.compared or is_first or operation.is_running(proposal.view.folder)
         )
-        lines = text.lines(made, times, compared, proposal.findings, review, settings.open)
+        lines = text.lines(
+            made, times, compared, proposal.findings, review, settings.open, settings.uncompared
+        )
         self.say("\n".join(["", *lines, *text.offer(made, proposal.optional_step), ""]))
 
 

@@ -21,6 +21,7 @@ from ..._inventory.deployed import Deployed
 from ..._inventory.quorum import majority
 from ..._kubespray.contract.declared import Tag
 from ..._live.installed import Hosts
+from ..._text.fixes import Caution
 from ..._text.words import some
 from ..messages import Refusal
 from ..playbooks import (
@@ -120,12 +121,14 @@ class Reinstallation(NamedTuple):
         return [host for host in self.control_plane if host not in self.hosts]
 
     def effects(self) -> Iterator[str]:
-        yield f"Kubespray installs {some(self.hosts)}. Node objects are kept; local volumes are not restored."
+        yield Caution(
+            f"Kubespray installs {some(self.hosts)}. Node objects are kept; local volumes are not restored."
+        )
         if self.pins:
             named = " and ".join(f"{name} {version}" for name, version in self.pins.items())
             yield f"The upgrade waits: to match the remaining hosts, this step uses {named}."
         if not self.has_quorum:
-            yield (
+            yield Caution(
                 f"etcd has lost quorum, and is rebuilt from the newest data on {some(self.survivors)}. Writes that had "
                 "not reached that member are lost."
             )

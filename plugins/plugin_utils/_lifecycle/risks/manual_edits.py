@@ -61,6 +61,12 @@ class Overwritten(NamedTuple):
     unchecked: Sequence[str] = ()
     # The edits of each host's files.
     edits: Mapping[str, Sequence[Edit]] = MappingProxyType({})
+    # Where entries are overwritten: hosts, the add-ons, and files in which an edit looks like a change of the release.
+    listed: Sequence[str] = ()
+
+    def losses(self, confirmed: Collection[str]) -> list[str]:
+        """Return what the reader of the plan must accept, as entries of Step.loses."""
+        return [] if NAME in confirmed else [f"manual edits of {each}" for each in self.listed]
 
     def refusals(self, confirmed: Collection[str]) -> Iterator[Refusal]:
         if self.hosts and NAME not in confirmed:
@@ -156,6 +162,7 @@ def find(
         found.certain,
         [*found.unchecked()],
         found.edits,
+        found.listed,
     )
 
 
@@ -238,6 +245,11 @@ class _Found:
             if each.value and not manual[each]:
                 self._of_release.setdefault(each.path, {})[each.name] = None
         return tuple(each for each in differing if manual[each])
+
+    @property
+    def listed(self) -> list[str]:
+        edited = (host for *_each, hosts in self._alike.values() for host in hosts)
+        return [*edited, *sorted(self._of_release)]
 
     def lines(self, uncompared: Sequence[str]) -> Iterator[str]:
         for edits, each in [*self._alike.items()][:_MAX_GROUPS]:

@@ -12,12 +12,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
-
 from ..._checks.commands import playbook
 from ..._inventory.quorum import losses, majority
 from ..._inventory.roles import CONTROL_PLANE, ETCD
 from ..._live.cluster import Cluster
+from ..._text.fixes import Caution
 from ..._text.lines import counted
 from ..._text.words import some
 from .. import playbooks, step_runs
@@ -100,7 +99,7 @@ def reconfigure_effects(cluster: Cluster, change: Change, new: Collection[str]) 
         yield f"New nodes join in the same run: {some(others)}."
     etcd = cluster.etcd_state
     if again := [host for host in change.join if etcd.member_of.get(host) in etcd.answering]:
-        yield Fix(
+        yield Caution(
             f"Already an etcd member, but the join was not recorded as complete: {some(again)}.",
             [
                 playbook(

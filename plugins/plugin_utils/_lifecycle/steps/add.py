@@ -13,8 +13,8 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, fix_of
 
-from ..._checks.commands import playbook
-from ..._text.fixes import for_host
+from ..._checks.commands import playbook, redeploy
+from ..._text.fixes import Caution, for_host
 from ..._text.words import some
 from .. import playbooks, step_runs
 from ..context import PlanContext, RunContext
@@ -38,7 +38,7 @@ class Add(NodeStep):
         workers = tuple(host for host in new if host not in heads)
         there = cluster.node_of
         again = [
-            Fix(
+            Caution(
                 f"Already in the cluster, but the join was not recorded as complete: {host}.",
                 [
                     playbook(
@@ -97,7 +97,7 @@ class Add(NodeStep):
                     f"{host} is not added: it is a dedicated etcd host, and scale.yml does not run on etcd members.",
                     Fix(
                         f"Follow {NODES_GUIDE}, unless the first installation was interrupted.",
-                        [playbook("deploy", purpose="If it was interrupted")],
+                        [redeploy(purpose="If it was interrupted")],
                     ),
                 )
             elif not {"kube_node", "kube_control_plane"} & cluster.hosts[host].groups:
@@ -106,7 +106,7 @@ class Add(NodeStep):
                     "hosts of that group.",
                     Fix(
                         "Add it to kube_node, or deploy on all hosts.",
-                        [playbook("deploy", purpose="To deploy")],
+                        [redeploy(purpose="To deploy")],
                     ),
                 )
 

@@ -15,6 +15,7 @@ from pathlib import Path
 from ..._inventory import deployed
 from ..._live.addresses import hosts_of, normal
 from ..._live.cluster import Cluster
+from ..._text.fixes import Caution
 from ..._text.words import some
 from .. import step_runs
 from ..context import PlanContext, RunContext
@@ -83,7 +84,7 @@ def _handover(cluster: Cluster, record: deployed.Deployed | None) -> Iterator[Pl
         effects = (
             f"An etcd snapshot is taken first. The address {old.address} is replaced with that of a remaining host "
             "in the control plane's kubeconfigs and in the join configuration.",
-            "Copies of admin.conf keep the old address, except artifacts/admin.conf.",
+            Caution("Copies of admin.conf keep the old address, except artifacts/admin.conf."),
         )
         members = [*cluster.etcd_state.status]
         through = min(members, key=lambda host: host not in heads, default="")

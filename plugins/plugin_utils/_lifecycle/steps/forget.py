@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from ..._text.fixes import Caution
 from ..context import PlanContext
 from ..step import Planned, Step
 from ._removal import Candidate, Removal, candidates
@@ -20,7 +21,7 @@ from .remove import Remove
 # Kubespray variables for removing a dead host. Skip the reset, and shorten the drain: no kubelet confirms that the pods
 # have terminated, so Kubespray would wait six minutes.
 _DEAD = {"reset_nodes": False, "allow_ungraceful_removal": True, "drain_timeout": "30s"}
-_EFFECT = (
+_EFFECT = Caution(
     "Its kubelet is not responding: the node is deleted from the cluster, and the host is not touched. Make sure "
     "that it is powered off: pods still running there would write to the same volumes as their replacements. If it "
     "comes back, reset it before it joins again."
@@ -30,7 +31,6 @@ _EFFECT = (
 class Forget(Removal):
     what = "forget"
     heading = "Remove the dead {}"
-    needs_review = True
 
     @classmethod
     def plan(cls, context: PlanContext) -> Iterator[Planned]:

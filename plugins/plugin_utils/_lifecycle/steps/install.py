@@ -12,11 +12,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..context import RunContext
-from ..playbooks import DEPLOY, Command, extra_vars
+from ..playbooks import DEPLOY, Command
 from ..step import Step
-
-# The extra variable that makes deploy write the state files even though init has not created the directory.
-RECORD = "_k8n_record"
 
 
 class Install(Step):
@@ -25,7 +22,7 @@ class Install(Step):
     resumed_by = ""
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield [DEPLOY, *extra_vars(**{RECORD: True})]
+        yield [DEPLOY]
 
     def advice(self) -> str:
         return "The installation is unfinished. Fix the error above."

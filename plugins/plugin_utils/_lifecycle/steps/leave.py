@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ..._text.fixes import Caution
 from ..context import PlanContext, RunContext
 from ..playbooks import Command, extra_vars
 from ..step import Planned
@@ -33,7 +34,9 @@ class Leave(MembershipStep):
         # remain.
         for host in sorted(change.leave, key=lambda name: change.leave[name] in etcd.answering):
             count -= 1
-            effects = [f"An etcd snapshot is taken first. {quorum_after(count)}"]
+            effects: list[str] = [
+                Caution(f"An etcd snapshot is taken first. {quorum_after(count)}")
+            ]
             there = host if host in cluster.hosts else ""
             if there:
                 effects.append(

@@ -64,7 +64,7 @@ def _evicted(drain: Mapping[str, Any]) -> Iterator[str]:
     count = drain["pods"]
     evicted = "1 pod is" if count == 1 else f"{count} pods are"
     yield (
-        f"{evicted} evicted, then the host is reset: Kubernetes is removed and all iptables rules are flushed."
+        f"{evicted} evicted, then the host is reset: Kubernetes and its iptables rules are removed."
     )
     yield from drain.get("notes", ())
     # Override the wording for pods with local volumes: in an upgrade they only wait for the host, but a removed host

@@ -17,6 +17,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.system_object
 from ..._checks.deployed import objects
 from ..._checks.deployed.drift import DELETED, KUBEADM_PHASES, NEW, Difference
 from ..._kubespray.prediction import created
+from ..._text.fixes import Caution
 from ..._text.words import some
 from .. import step_runs
 from ..context import PlanContext, RunContext
@@ -78,7 +79,10 @@ def step(drifted: Mapping[str, Sequence[Difference]]) -> Step | None:
     repaired = [(host, each) for host, each in found if _is_repairable(each)]
     if not repaired or any(each.is_lost_component for _host, each in found):
         return None
-    effects = [WHOLE_RUN, "Manual edits are overwritten, and the services that read them restart."]
+    effects = [
+        WHOLE_RUN,
+        Caution("Manual edits are overwritten, and the services that read them restart."),
+    ]
     variables = {}
     deleted = [each for _host, each in repaired if each.change == DELETED]
     phases = {created.phase(each.place): None for each in deleted if each.name.startswith(KUBEADM)}

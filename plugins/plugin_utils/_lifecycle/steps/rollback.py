@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ..._files.state import operation, rollback
+from ..._text.fixes import Caution
 from ..._text.words import some
 from ..context import Execution, RunContext
 from ..playbooks import Command
@@ -37,8 +38,10 @@ class Rollback(Step):
         effects = (
             *wording.settings(change.settings),
             *change.cause,
-            "The saved files and objects are restored without Kubespray, and their components restart. Later edits "
-            "of those files are overwritten. Any other change needs another plan afterwards.",
+            Caution(
+                "The saved files and objects are restored without Kubespray, and their components restart. Later "
+                "edits of those files are overwritten. Any other change needs another plan afterwards."
+            ),
         )
         # pylint: disable-next=redundant-keyword-arg  # pylint misses the inherited fields.
         return cls(

@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 from ..._kubespray.reach import Reach
 from ..._kubespray.selection import DOWNLOAD, FACTS
 from ..._live.cluster import Cluster
+from ..._text.fixes import Caution
 from ..._text.words import some
 from .. import playbooks, step_runs
 from ..context import PlanContext, RunContext
@@ -44,7 +45,7 @@ _EFFECTS = {
     "nginx": _BALANCER,
     "kube-vip": "kube-vip restarts if its configuration changes.",
     "node-label": "Node labels are updated.",
-    "node-taint": "Node taints are updated. A NoExecute taint evicts pods.",
+    "node-taint": Caution("Node taints are updated. A NoExecute taint evicts pods."),
 }
 _WITH_ETCD_PODS = "An etcd snapshot is taken first. Kubespray runs on all hosts, and may restart all etcd pods at once."
 _ADDONS = "Add-on pods are replaced if their manifests change."
@@ -197,7 +198,7 @@ def _step(reached: Mapping[str, Reach], changes: Changes, cluster: Cluster) -> S
         return replace(step, effects=(WHOLE_RUN, *step.effects))
     if changes.drifted:
         # Plan a full run: after a run with --tags, verify would record the remaining drift as Kubespray's work.
-        why = (
+        why = Caution(
             f"A full Kubespray run is needed because of configuration drift on {some(changes.drifted)}. "
             "k8n.cluster.verify shows the details."
         )

@@ -12,12 +12,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
-
 from ..._checks.commands import playbook
 from ..._inventory import quorum
 from ..._kubespray import versions
 from ..._live.cluster import Cluster
+from ..._text.fixes import Caution
 from ..._text.lines import counted
 from ..._text.words import some
 from ..draining import waves
@@ -106,7 +105,7 @@ def _begun(cluster: Cluster, kubernetes: str, count: int) -> Iterator[str]:
             "after a restore."
         )
     if len(has_it) == count and not older:
-        yield Fix(
+        yield Caution(
             f"All nodes run Kubernetes {kubernetes} already.",
             [
                 playbook(

@@ -177,7 +177,7 @@ def test_converge_installs_only_on_blank_hosts_and_applies_only_with_approval(
         f"{inventory.read_text()}[kube_node]\n{NEW} ip=10.107.32.99 ansible_host=192.0.2.1\n"
     )
     unapproved = run(directory, "converge.yml").stdout
-    assert "To apply every plan without a review, set k8n_auto_approve: true." in unapproved
+    assert "To apply harmless plans without a review" in unapproved
     checked = run(directory, "converge.yml", "--check")
     assert checked.returncode == 0 and "changed=1" in checked.stdout, checked.stdout
     assert not (state / "plan.json").exists()
@@ -195,29 +195,35 @@ def test_removing_a_host_requires_confirmation_with_the_cluster_name(directory: 
     nodes.append({**nodes[0], "name": NEW, "addresses": [addresses[NEW]], "roles": []})
     (directory / "recorded.json").write_text(json.dumps(said))
     for name, apply in (("plan.yml", False), ("apply.yml", True)):
-        given = {"settings": {"cluster_name": "prod"}, "forecast": {NEW: DRAIN}}
-        (directory / name).write_text(play(apply, **given))
+        (directory / name).write_text(play(apply, forecast={NEW: DRAIN}))
+    name = directory.name
+    losing = {NEW: {**DRAIN, "lost": ["shop/database"]}}
+    (directory / "converge.yml").write_text(play(True, converge=True, forecast=losing))
+    approved = run(directory, "converge.yml", "-e", f"k8n_auto_approve=true k8n_reset={name}")
+    assert "k8n_auto_approve does not cover" in " ".join(approved.stdout.split()), approved.stdout
+    assert approved.returncode == 2 and "STEP" not in approved.stdout
+
     planned = run(directory, "plan.yml")
     assert f"1. Remove the worker {NEW}" in planned.stdout, planned.stdout
     assert planned.returncode == 0
 
     # Setting k8n_reset in group_vars must not count as a confirmation, because it would confirm every future reset too.
     (directory / "group_vars").mkdir()
-    (directory / "group_vars" / "all.yml").write_text("k8n_reset: prod")
+    (directory / "group_vars" / "all.yml").write_text(f"k8n_reset: {name}")
     for options, why in (
         (
             [],
-            "No terminal to confirm the reset. Nothing was changed. To reset it: -e k8n_reset=prod",
+            f"No terminal to confirm the reset. Nothing was changed. To reset it: -e k8n_reset={name}",
         ),
-        (["-e", "k8n_reset=test"], "This cluster is not called 'test'. Nothing was changed."),
+        (["-e", "k8n_reset=test"], "after its directory, not 'test'. Nothing was changed."),
     ):
         refused = run(directory, "apply.yml", *options)
         assert refused.returncode == 2
-        assert f"RESET: {NEW} of the cluster prod." in refused.stdout
+        assert f"RESET: {NEW} of the cluster {name}." in refused.stdout
         assert why in " ".join(refused.stdout.split())
         assert "STEP" not in refused.stdout
     assert run(directory, "apply.yml", "--check").returncode == 0
-    named = run(directory, "apply.yml", "-e", "k8n_reset=prod")
+    named = run(directory, "apply.yml", "-e", f"k8n_reset={name}")
     assert f"STEP 1 of 1: Remove the worker {NEW}" in named.stdout
 
 

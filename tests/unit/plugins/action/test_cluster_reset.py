@@ -17,16 +17,16 @@ PLAY = [
     {
         "hosts": "all",
         "gather_facts": False,
-        "tasks": [
-            {"k8n.cluster.cluster_reset": {"settings": {"cluster_name": "cluster.local"}}, "run_once": True}
-        ],
+        "tasks": [{"k8n.cluster.cluster_reset": {}, "run_once": True}],
     }
-]  # fmt: skip
+]
 
 
 @pytest.fixture
 def directory(tmp_path: Path) -> Path:
-    """A one-host cluster that was deployed as "prod", with k8n_reset set in group_vars."""
+    """A one-host cluster in the directory "prod", with k8n_reset set in group_vars."""
+    tmp_path /= "prod"
+    tmp_path.mkdir()
     (tmp_path / "hosts.ini").write_text("[kube_control_plane]\na ansible_host=192.0.2.1\n")
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars" / "all.yml").write_text("k8n_reset: prod\n")
@@ -34,7 +34,7 @@ def directory(tmp_path: Path) -> Path:
     groups = {"kube_control_plane": ["a"], "etcd": ["a"]}
     record = deployed.of_groups(groups, {"a": "192.0.2.1"})
     (tmp_path / ".k8n").mkdir()
-    (tmp_path / deployed.FILE).write_text(record._replace(settings={"cluster_name": "prod"}).text())
+    (tmp_path / deployed.FILE).write_text(record.text())
     return tmp_path
 
 
@@ -42,7 +42,7 @@ def directory(tmp_path: Path) -> Path:
     ("more", "code", "said"),
     [
         ((), 2, "No terminal to confirm the reset. Nothing was changed. To reset it: -e k8n_reset=prod"),
-        (("-e", "k8n_reset=cluster.local"), 2, "This cluster is not called 'cluster.local'."),
+        (("-e", "k8n_reset=cluster.local"), 2, "called prod, after its directory, not 'cluster.local'."),
         (("-e", "k8n_reset=prod", "--limit", "a"), 2, "A reset covers the whole cluster: remove --limit."),
         (("-e", "k8n_reset=prod"), 0, "RESET: the whole cluster prod. Its hosts are a."),
     ],
@@ -61,9 +61,7 @@ def test_reset_lists_hosts_added_to_or_removed_from_the_inventory_since_deployme
     """The user must be told: hosts that left the inventory keep running, and hosts that were added lose their data."""
     groups = {"kube_control_plane": ["a"], "etcd": ["a"], "kube_node": ["a", "gone"]}
     record = deployed.of_groups(groups, {"a": "192.0.2.1", "gone": "192.0.2.2"})
-    (directory / deployed.FILE).write_text(
-        record._replace(settings={"cluster_name": "prod"}).text()
-    )
+    (directory / deployed.FILE).write_text(record.text())
     (directory / "hosts.ini").write_text("[kube_control_plane]\na\n[kube_node]\nnew\n")
     ran = isolated_ansible.ansible(
         directory, "playbook", "-i", "hosts.ini", "-e", "k8n_reset=prod", "reset.yml"

@@ -16,9 +16,9 @@ from typing import Any
 from ...._ansible import terminal
 from ...._ansible.refused import RefusedError
 from ...._files.state import git
-from ...._text.outside import printable, show
+from ...._text.outside import printable
 from ...._text.words import some
-from ... import run
+from ... import reset, run
 from . import phases, survivors
 from .model import STATE, Mode, Progress, Request, mode
 
@@ -29,10 +29,10 @@ def _phases(request: Request, rebuild: Progress | None) -> list[phases.Phase]:
     return phases.of(request, mode(request, rebuild))
 
 
-def describe(request: Request, rebuild: Progress | None) -> Iterator[str]:
+def describe(name: str, request: Request, rebuild: Progress | None) -> Iterator[str]:
     """Yield the output lines that describe the data loss and the phases of the restore."""
     snapshot = request.snapshot
-    yield f"\nRESTORE: the cluster {request.settings['cluster_name']} from {snapshot['source']}"
+    yield f"\nRESTORE: the cluster {name} from {snapshot['source']}"
     chosen = mode(request, rebuild)
     if chosen is Mode.KEYS:
         yield "Only missing key files are restored. etcd is not changed, and nothing restarts."
@@ -70,7 +70,9 @@ def confirm(name: str, given: object, display: Any) -> None:
     `given` is the value of the extra variable, or None to prompt for the name.
     """
     try:
-        answer = given or terminal.ask(display, "To restore it, type the name of the cluster:")
+        answer = given or terminal.ask(
+            display, "To restore it, type the name of the cluster's directory:"
+        )
     except terminal.StoppedError as exc:
         raise RefusedError("", "Interrupted. Nothing changed.") from exc
     if answer is None:
@@ -78,8 +80,8 @@ def confirm(name: str, given: object, display: Any) -> None:
             "",
             f"No terminal to confirm the restore. Nothing changed. To confirm it, add: -e {VARIABLE}={name}",
         )
-    if answer != name:
-        raise RefusedError("", f"This cluster is not called {show(answer)}. Nothing changed.")
+    if str(answer) != name:
+        raise RefusedError("", f"{reset.other_name(name, answer)} Nothing changed.")
 
 
 def execute(

@@ -13,6 +13,7 @@ from collections.abc import Iterator
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
 
+from ...._text.fixes import Caution
 from ...._text.outside import word
 from ...._text.words import some
 from ... import step_runs
@@ -52,7 +53,7 @@ class Rejoin(Step):
                 ),
             )
         effects = (
-            f"The etcd data is missing or incomplete on {some(empty)}. {MOUNT}",
+            Caution(f"The etcd data is missing or incomplete on {some(empty)}. {MOUNT}"),
             "An etcd snapshot is taken first. Each affected member is removed and added again under the same name. "
             f"It votes once it has synced from {some(led)}. The API stays available.",
             DATA_KEPT,

@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from ...._inventory.deployed import Deployed
 from ...._inventory.quorum import majority
 from ...._live.cluster import Cluster
+from ...._text.fixes import Caution
 from ...._text.words import some
 from ... import step_runs
 from ...context import RecoveryContext, RunContext
@@ -26,7 +27,6 @@ class Restore(Step):
     what = "restore"
     heading = "Restore etcd on {}"
     changes_etcd_members = True
-    needs_review = True
 
     @classmethod
     def plan_recovery(cls, context: RecoveryContext) -> Planned | None:
@@ -58,11 +58,15 @@ class Restore(Step):
                 else f"{' or '.join(sources)}, whichever is more recent"
             )
             effects.append(
-                f"etcd is rebuilt from the data of {which}. Writes that had not reached that member are lost."
+                Caution(
+                    f"etcd is rebuilt from the data of {which}. Writes that had not reached that member are lost."
+                )
             )
         else:
             effects.append(
-                f"etcd is restored from {snapshot}. ALL CHANGES SINCE THAT SNAPSHOT ARE LOST."
+                Caution(
+                    f"etcd is restored from {snapshot}. ALL CHANGES SINCE THAT SNAPSHOT ARE LOST."
+                )
             )
         then = "The other members join one at a time, then the" if hosts[1:] else "Then the"
         effects += [f"{then} control plane restarts.", DATA_KEPT]

@@ -13,6 +13,7 @@ from typing import Any, cast
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.commands import redeploy
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.chosen import (
     Chosen,
     Digests,
@@ -320,15 +321,15 @@ def test_plan_warns_that_it_cannot_detect_changed_settings_without_settings_json
 ) -> None:
     unknown = changes.NOTHING._replace(compared=False)
     assert list(text.lines(planned(cluster(), changed=unknown), {}, unknown.compared)) == [
-        "PLAN: nothing to do. The cluster matches the hosts in the inventory.",
+        "PLAN: no steps, but not every setting could be compared.",
         Fix(
-            "\nCannot detect changed settings: there is no .k8n/settings.json yet. The next k8n.cluster.deploy "
-            "writes it.",
+            "\nCannot detect changed settings: there is no .k8n/settings.json yet.",
             [
                 on_control_node(
                     "ansible-playbook k8n.cluster.adopt -b",
                     purpose="If the cluster already has the current settings",
-                )
+                ),
+                redeploy(purpose="To apply all settings"),
             ],
         ),
     ]

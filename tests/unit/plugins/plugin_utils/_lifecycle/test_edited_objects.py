@@ -85,6 +85,11 @@ def test_manual_edit_that_no_variable_can_reproduce_is_reported_without_a_sugges
     assert line.endswith("no variable was found)")
 
 
+def test_edit_of_a_kube_proxy_field_that_the_template_leaves_empty_needs_confirmation():
+    found = edits("localhostNodePorts: null", "localhostNodePorts: true", steps=None)
+    assert found.hosts and "localhostNodePorts" in "".join(found.lines)
+
+
 def test_confirmation_is_needed_only_if_the_plan_would_overwrite_a_manual_kubectl_edit():
     edit = ('"300Mi"', '"1Gi"')
     assert not edits(*edit, steps=[Settings((), "cluster", tags="kubelet")]).lines

@@ -15,6 +15,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import (
     options,
     plan,
+    refusals,
     roll,
     survey,
 )
@@ -107,7 +108,8 @@ class MockCluster:
         )
         request = plan.Request(wanted, self.zones, self.core, OWN, self.in_pod)
         rolling = roll.Roll(request, self.directory, self.child, evaluate, self.output.append)
-        return "".join(rolling.execute(rolling.prepare()))
+        self.plan = rolling.prepare()
+        return "".join(rolling.execute(self.plan))
 
     def fails(self, **given):
         with pytest.raises(RefusedError) as caught:
@@ -398,3 +400,18 @@ def test_a_resume_splits_a_wave_that_cannot_finish(tmp_path, drains, most, relea
     assert (waves_of(cluster), cluster.cordoned) == (waves, set())
     if released:
         assert cluster.steps[2]["recover"] == ([*"xy"] if released == "xy" else [])
+
+
+def test_only_a_pod_that_the_plan_names_is_deleted_for_good_and_it_needs_a_confirmation(cluster):
+    cluster.drains["b"] = {"lost": ["shop/database"]}
+    cluster.run()
+    forced = {
+        host
+        for step in cluster.steps
+        for host in step.get("work", ())
+        if step["hosts"][host]["force"]
+    }
+    assert forced == {"b"}
+    [(_cause, fix)] = refusals.unconfirmed(cluster.plan, ["a"])
+    assert fix.endswith("-e k8n_confirm=a,shop/database")
+    assert not [*refusals.unconfirmed(cluster.plan, fix.rpartition("=")[2].split(","))]

@@ -129,7 +129,12 @@ def test_new_host_outside_the_kube_node_group_is_refused_because_scale_yml_skips
         "group.",
         Fix(
             "Add it to kube_node, or deploy on all hosts.",
-            [on_control_node("ansible-playbook k8n.cluster.deploy -b", purpose="To deploy")],
+            [
+                on_control_node(
+                    "ansible-playbook k8n.cluster.deploy -b -e k8n_unprotected=true",
+                    purpose="To deploy",
+                )
+            ],
         ),
     )
 
@@ -218,7 +223,7 @@ def test_running_worker_removed_from_the_inventory_is_drained_and_reset() -> Non
     assert (step.title, step.playbook) == (f"Remove the worker {NEW}", "remove_node")
     assert step.variables == {"node": NEW, "skip_confirmation": True}
     assert step.effects == (
-        "3 pods are evicted, then the host is reset: Kubernetes is removed and all iptables rules are flushed.",
+        "3 pods are evicted, then the host is reset: Kubernetes and its iptables rules are removed.",
         "Unavailable until rescheduled (single replica): default/web-1.",
     )
 

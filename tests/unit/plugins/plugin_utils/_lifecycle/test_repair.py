@@ -86,3 +86,6 @@ def test_plan_outcome_is_no_changes_drifted_unhealthy_changes_or_refused_as_appr
         ("refused", adding._replace(refused=(("No.", "Fix."),)), health.HEALTHY),
     ):
         assert result.of(plan, findings, ())["outcome"] == outcome
+    assert result.of(empty, health.HEALTHY, (), is_compared=False)["outcome"] == "not_compared"
+    headline = next(text.lines(empty, {}, uncompared=["kube_encrypt_token"]))
+    assert headline == "PLAN: no steps, but not every setting could be compared."

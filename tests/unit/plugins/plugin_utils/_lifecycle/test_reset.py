@@ -37,20 +37,37 @@ def no_ci(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_etcd_snapshot_is_offered_after_the_user_types_the_cluster_name(
     answer: bytes, snapshot: bool
 ) -> None:
-    assert reset.confirmed("prod", None, Display(b"prod", answer)) is snapshot
+    assert reset.confirmed("prod", None, Display(b"prod", answer), True) is snapshot
 
 
 def test_k8n_reset_set_to_the_cluster_name_confirms_the_reset_without_a_prompt() -> None:
-    assert reset.confirmed("prod", "prod", Display()) is False
+    assert reset.confirmed("prod", "prod", Display(), True) is True
+    assert reset.confirmed("prod", "prod", Display(), False) is False
 
 
 @pytest.mark.parametrize(
     ("given", "answer", "why"),
     [
-        ("Prod", b"", "This cluster is not called 'Prod'. Nothing was changed."),
-        (True, b"", "This cluster is not called True. Nothing was changed."),
-        (None, b"yes", "This cluster is not called 'yes'. Nothing was changed."),
-        (None, b"", "This cluster is not called ''. Nothing was changed."),
+        (
+            "Prod",
+            b"",
+            "This cluster is called prod, after its directory, not 'Prod'. Nothing was changed.",
+        ),
+        (
+            True,
+            b"",
+            "This cluster is called prod, after its directory, not True. Nothing was changed.",
+        ),
+        (
+            None,
+            b"yes",
+            "This cluster is called prod, after its directory, not 'yes'. Nothing was changed.",
+        ),
+        (
+            None,
+            b"",
+            "This cluster is called prod, after its directory, not ''. Nothing was changed.",
+        ),
         (None, AnsiblePromptInterrupt("x"), "Stopped. Nothing was changed."),
         (
             None,
@@ -63,11 +80,29 @@ def test_reset_is_refused_unless_confirmed_with_the_exact_cluster_name(
     given: object, answer: bytes | Exception, why: str
 ) -> None:
     with pytest.raises(RefusedError) as caught:
-        reset.confirmed("prod", given, Display(answer))
+        reset.confirmed("prod", given, Display(answer), True)
     assert caught.value.msg == why
 
 
 def test_ctrl_c_at_the_snapshot_prompt_cancels_the_reset() -> None:
     with pytest.raises(RefusedError, match=r"^$") as caught:
-        reset.confirmed("prod", None, Display(b"prod", AnsiblePromptInterrupt("x")))
+        reset.confirmed("prod", None, Display(b"prod", AnsiblePromptInterrupt("x")), True)
     assert caught.value.msg == "Stopped. Nothing was changed."
+
+
+def test_next_cluster_gets_neither_the_state_nor_the_keys(tmp_path):
+    for name in (
+        ".k8n/deployed.json",
+        ".k8n/facts/a",
+        ".k8n/init.json",
+        "credentials/a.creds",
+        "credentials/own",
+    ):
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(name)
+    assert reset.clear(tmp_path, tmp_path / "credentials")
+    (moved,) = tmp_path.glob(".k8n/credentials.before-*/*")
+    assert moved.read_text() == "credentials/a.creds"
+    assert {path.name for path in tmp_path.glob(".k8n/[!c.]*")} == {"init.json"}
+    assert [path.name for path in tmp_path.glob("credentials/[!.]*")] == ["own"]
+    assert not reset.clear(tmp_path, tmp_path / "credentials")

@@ -54,6 +54,9 @@ def test_unchanged_entry_is_a_change_of_the_release_and_drift_is_an_edit(upgrade
     found = upgrade({"maxPods": "250"}, {})
     assert [each.name for each in found.edits["one"]] == ["maxPods"]
     assert f"   {KUBELET}: droppedByTheRelease" in found.lines
+    # The entry may be an edit that is older than the record, so it needs a review too.
+    unchanged = upgrade({}, {})
+    assert unchanged.losses(()) and not unchanged.losses([manual_edits.NAME])
 
 
 @needs_kubespray
