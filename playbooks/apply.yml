@@ -13,6 +13,7 @@
   ansible.builtin.import_playbook: __internal/lock.yml
   vars:
     _k8n_lock_required: false
+    _k8n_mixed_hosts: true
 
 # Always plan from the live state, so that resuming an interrupted plan needs no special case.
 - name: Plan the remaining steps and compare them with the saved plan
@@ -24,6 +25,8 @@
   ansible.builtin.import_playbook: __internal/lock.yml
   vars:
     _k8n_lock_retry: true
+    # An installation diagnoses unreachable hosts before it requires the lock.
+    _k8n_lock_required: "{{ lookup('k8n.cluster.__internal.recorded') }}"
 
 # This play targets the same hosts as the planning play in plan.yml, so each of them has the registered plan. With
 # localhost included, a failure here leaves no host to run the later plays.

@@ -24,6 +24,6 @@
     - name: Check that Kubespray can run and the waivers are valid
       k8n.cluster.kubespray_check:
         read_only: "{{ _k8n_read_only }}"
-        adds_become: "{{ _k8n_converge }}"
+        converge: "{{ _k8n_converge }}"
         operation: "{{ _k8n_operation }}"
       run_once: true

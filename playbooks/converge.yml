@@ -1,9 +1,5 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# apply for a playbook that runs every day. With _k8n_converge, the plan can also install a missing cluster, and
-# k8n_auto_approve replaces the saved plan.
 - name: Install the cluster, or apply the differences
-  ansible.builtin.import_playbook: k8n.cluster.apply
-  vars:
-    _k8n_converge: true
+  ansible.builtin.import_playbook: "__internal/{{ lookup('k8n.cluster.__internal.entry', 'converge') }}.yml"

@@ -8,6 +8,13 @@
   vars:
     _k8n_read_only: false
 
+- name: Lock the cluster
+  ansible.builtin.import_playbook: __internal/lock.yml
+  tags: [always]
+
+- name: Keep the firewall of the hosts that are reset
+  ansible.builtin.import_playbook: __internal/keep_firewall.yml
+
 - name: Guard the keys and the etcd of an existing cluster
   hosts: >-
     {{ 'all:!all' if k8n_playbook | default('cluster') in ['facts', 'remove_node', 'reset']
@@ -481,3 +488,7 @@
 
     - name: Clean up kube-proxy's rules
       ansible.builtin.import_tasks: tasks/reset_proxy.yml
+
+- name: Unlock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.unlock
+  tags: [always]

@@ -21,5 +21,13 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: __internal/bastion.yml
 
+- name: Lock the cluster if it is reachable
+  ansible.builtin.import_playbook: __internal/lock.yml
+  vars:
+    _k8n_lock_required: false
+
 - name: Prepare the hosts
   ansible.builtin.import_playbook: __internal/prepare.yml
+
+- name: Unlock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.unlock

@@ -74,7 +74,6 @@
     - name: Test the SSH login
       k8n.cluster.first_login:
         path: "{{ __k8n_up.path }}"
-        kubespray: "{{ __k8n_up.kubespray }}"
 
 - name: Complete a new cluster directory
   hosts: "{{ 'localhost' if lookup('k8n.cluster.__internal.selected', limit=false) else 'all:!all' }}"

@@ -171,7 +171,7 @@ def _report(given: Any) -> None:
 
 def _kubeconfig(given: str) -> None:
     made = kubeconfig.rebuild(
-        base64.b64encode(given.encode("utf-8", "replace")).decode(), "10.1.1.1"
+        base64.b64encode(given.encode("utf-8", "replace")).decode(), "prod", "10.1.1.1"
     )
     data = yaml.safe_load(made)
     assert set(data) == {"apiVersion", "kind", "clusters", "contexts", "users", "current-context"}

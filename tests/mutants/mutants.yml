@@ -74,7 +74,7 @@
   put: "if {*new.values()}.isdisjoint(old.values()):"
   tests: [plugins/module_utils/_cluster/test_cluster_renewal.py]
 - file: plugins/plugin_utils/_lifecycle/reset.py
-  find: "if said != name:"
+  find: "if str(said) != name:"
   put: "if not said:"
   tests: [plugins/plugin_utils/_lifecycle/test_reset.py]
 - file: plugins/plugin_utils/_batches/transport/runners.py
@@ -312,11 +312,11 @@
   tests: [plugins/plugin_utils/_ansible/test_without_facts.py]
 
 # Mutations of the playbooks' imports and task options.
-- file: playbooks/deploy.yml
-  find: "import_playbook: __internal/preflight.yml\n"
+- file: playbooks/__internal/install_prepared.yml
+  find: "import_playbook: preflight.yml\n"
   put: "import_playbook: k8n.cluster.preflight_before_prepare\n"
   tests: [playbooks/test_wiring.py]
-- file: playbooks/deploy.yml
+- file: playbooks/__internal/install_prepared.yml
   find: "import_playbook: k8n.cluster.verify\n"
   put: "import_playbook: k8n.cluster.preflight\n"
   tests: [playbooks/test_wiring.py]

@@ -136,11 +136,10 @@ modules cluster_directory returns: backups files kubespray_version path
 modules cluster_inputs options: allow_even_etcd ara control_plane etcd goes_on
   jump_host known_hosts kubespray_source kubespray_version naming nodes
   overwrite path port sample user zones
-modules cluster_inputs returns: ara_callback_plugins hosts known_hosts
-  kubespray_path nodes options path
-  settings settings.control_persist settings.cores settings.forks settings.memory_mb
-  settings.timeout targets targets.address targets.jump targets.local targets.name
-  targets.port
+modules cluster_inputs returns: ara_callback_plugins hosts known_hosts kubespray_path
+  nodes options path settings settings.control_persist settings.cores settings.forks
+  settings.memory_mb settings.timeout targets targets.address targets.jump
+  targets.local targets.name targets.port
 modules cluster_lock options: required state state=claimed state=idle state=locked
   state=released
 modules cluster_lock returns: hosts resumes
@@ -182,8 +181,7 @@ modules cluster_probe returns: certificates certificates.count certificates.firs
 modules cluster_record options: adopt etcd_names expected installed nodes
   observed settings
 modules cluster_record returns: path
-modules cluster_reset options: settings
-modules cluster_reset returns: confirmed directory snapshot
+modules cluster_reset returns: confirmed snapshot
 modules cluster_restore options: probes settings snapshot
 modules cluster_restore returns: rebuild
 modules cluster_site options: path
@@ -291,7 +289,7 @@ modules kubespray_assertions returns: gates gates.alias gates.failures gates.fai
   gates.once gates.passes gates.state gates.state=fails gates.state=not_run
   gates.state=passes gates.state=unknown gates.task gates.unknown gates.unknown.hosts
   gates.unknown.reason gates.waivable kubespray_version requests
-modules kubespray_check options: adds_become read_only
+modules kubespray_check options: read_only
 modules kubespray_check returns: ansible_core_window kubespray_path kubespray_version
 modules kubespray_commands options: requests requests.argv requests.kind
   requests.kind=command requests.kind=stat requests.path timeout

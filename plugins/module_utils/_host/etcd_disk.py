@@ -30,6 +30,7 @@ _LEAST_WRITES = 10
 _LEAST_FREE_BYTES = 64 << 20
 _ETCD = "/var/lib/etcd"
 _ENOUGH_MS = 10.0
+IN_USE = "the test would slow down the etcd member that uses this disk"
 
 Clock = Callable[[], float]
 
@@ -47,6 +48,8 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
     if not wants.get("etcd_member"):
         return nothing
     folder = existing(Path((wants.get("directories") or {}).get("etcd") or _ETCD))
+    if os.path.isdir(folder / "member" / "wal"):
+        return {**nothing, "reason": IN_USE}
     enough = float(wants.get("fsync_enough_ms", _ENOUGH_MS)) / 1000
     try:
         free = os.statvfs(str(folder))

@@ -27,6 +27,11 @@ def playbook(name: str, *arguments: str, purpose: str = "") -> Command:
     )
 
 
+def redeploy(*arguments: str, purpose: str = "") -> Command:
+    """Return the command that runs all of Kubespray on a recorded cluster, for a fault that no plan repairs."""
+    return playbook("deploy", "-e", "k8n_unprotected=true", *arguments, purpose=purpose)
+
+
 def journal(unit: str, host: str = THIS_HOST) -> Command:
     """Return the command that shows a systemd unit's log.
 

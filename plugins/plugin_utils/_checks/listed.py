@@ -99,6 +99,11 @@ OF_SSH = _checks(
     CONTROLLER,
     ("control_persist_off", _WARN, "ssh keeps connections open"),
     ("control_path_long", _BLOCK, "the SSH ControlPath is short enough"),
+    (
+        "control_path_shared",
+        _WARN,
+        "connections through a jump host have their own control sockets",
+    ),
     ("ssh_common_args_lost", _WARN, "Kubespray does not override your SSH arguments"),
     ("host_key_checking_off", _WARN, "SSH host keys are verified"),
     ("known_hosts_discarded", _WARN, "SSH host keys are saved in a known_hosts file"),

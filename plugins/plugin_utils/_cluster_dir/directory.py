@@ -21,7 +21,7 @@ from .mistakes import InitError, expand
 
 VARIABLE = "k8n_dir"
 # Characters that have a special meaning in ansible.cfg, ssh options or Ansible templates.
-_UNSAFE = re.compile(r"""[\x00-\x1f\ud800-\udfff"'\\;#%{}$]""")
+_UNSAFE = re.compile(r"""[\x00-\x1f\ud800-\udfff"\\;#%{}$]""")
 
 
 def resolve(given: str) -> Path:

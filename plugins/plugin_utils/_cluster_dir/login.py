@@ -10,7 +10,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -31,23 +31,7 @@ class Answer(NamedTuple):
     user: str
     key_file: str
     error: str
-    output: str
     ran: bool
-    has_dns_settings: bool
-    cluster_dns: Sequence[str]
-    # False for a dedicated etcd host.
-    is_node: bool
-    # Those of proxy_mode.VARIABLES that are set, as strings.
-    variables: Mapping[str, str]
-
-    @property
-    def has_kubelet(self) -> bool:
-        return "k8n-has-kubelet" in self.output
-
-    @property
-    def keeps_dns(self) -> bool:
-        """Whether upstream_dns_servers must not be generated: the user has configured DNS, or a kubelet exists."""
-        return self.has_dns_settings or self.has_kubelet
 
 
 def is_due(directory: Path) -> bool:

@@ -15,10 +15,11 @@ from pathlib import Path
 
 from .._kubespray import collection, variable_names
 from .._kubespray.collection import SAMPLE
-from . import host_keys, pin, proxy_mode, record
+from . import host_keys, pin, record
 from .mistakes import InitError, of_error
 from .plan import SAMPLE_FOLDER, Step, checksums, plan
 from .record import Record
+from .sample import adapted
 
 
 @dataclass(frozen=True)
@@ -43,16 +44,15 @@ def prepare(
     files: Mapping[str, bytes],
     known_hosts: bytes,
     overwrite: Collection[str],
-    is_up: bool = False,
     release: pin.Pin | None = None,
 ) -> Made:
     """Compare the directory with the desired content, without writing. Raises InitError with all errors.
 
     `kubespray` is a checkout; if it is None, the sample group_vars are left unchanged. `files` are the other files to
-    write. `is_up` is true if k8n.cluster.up runs init. `release` is the Kubespray of the sample.
+    write. `release` is the Kubespray of the sample.
     """
     try:
-        made = _prepare(directory, kubespray, files, known_hosts, overwrite, is_up)
+        made = _prepare(directory, kubespray, files, known_hosts, overwrite)
     except OSError as exc:
         raise of_error(exc) from exc
     last = pin.read(directory)
@@ -69,21 +69,15 @@ def _prepare(
     files: Mapping[str, bytes],
     known_hosts: bytes,
     overwrite: Collection[str],
-    is_up: bool,
 ) -> Made:
     last = record.read(directory)
     new, fresh, sample = (
         _other_kubespray(last, kubespray) if kubespray is not None else (last, list[str](), None)
     )
     if sample is not None:
-        sample = proxy_mode.adapted_sample(sample, directory, last.files, is_up)
+        sample = adapted(sample, directory)
     steps = plan(directory, files, sample, last.files, overwrite)
-    written = checksums(steps, last.files)
-    if sample is None:
-        adapted = proxy_mode.adapted_copy(directory, last.files, is_up)
-        steps += adapted
-        written |= checksums(adapted, {})
-    new = replace(new, files=written)
+    new = replace(new, files=checksums(steps, last.files))
     more = {host_keys.FILE: known_hosts, str(record.FILE): new.text().encode()}
     uses, encrypted = variable_names.uses(_texts_after(directory, steps), new.removed)
     changed = any(step.writes for step in steps) or any(

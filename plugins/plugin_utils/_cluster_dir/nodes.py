@@ -9,13 +9,10 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
-
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 
 from .._inventory.cluster import build_cluster
 from .._inventory.formats.stated import contradiction
@@ -71,6 +68,7 @@ class Target:
     # The host's `ip` and `ip6`, which identify the machine even if its name, SSH port or access address changes.
     own: Sequence[str] = field(default=(), compare=False)
     groups: Sequence[str] = field(default=(), compare=False)
+    bastion: Target | None = field(default=None, compare=False)
 
     @property
     def known_as(self) -> str:
@@ -196,16 +194,9 @@ def dropped(before: Iterable[Target], after: Iterable[Target]) -> str:
     names = _not_among(before, after)
     if not names:
         return ""
-    remove = "ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=remove_node -e node="
-    return Fix(
-        f"{VARIABLE} omits hosts that are in {FILE}: {some(names, _NAMED)}. Kubespray does not remove a "
-        "node that is only deleted from the inventory. If a host is still in the cluster, list it "
-        "again and remove its node first.",
-        [
-            on_control_node(
-                remove + shlex.quote(",".join(names)), purpose="In the cluster directory"
-            )
-        ],
+    return (
+        f"{VARIABLE} omits hosts that are in {FILE}: {some(names, _NAMED)}. For another cluster, set a different "
+        f"k8n_dir. To remove them from this one, add -e init_overwrite={FILE}; if it is deployed, then plan and apply."
     )
 
 

@@ -9,10 +9,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from pathlib import Path
 
+from ansible import constants as C
+
 from .._files import private_file
+from .._files.state.store import DIRECTORY, StateError, StateFile, deleting
+from .._kubespray.installation.lock import flocked
 from . import record
 from .mistakes import InitError
 from .plan import REMOVE, REPLACE, Step
@@ -22,6 +27,18 @@ PRIVATE_DIRECTORY = 0o700
 PRIVATE_FILE = 0o600
 # The mode for parents of the cluster directory, limited by the umask.
 _SHARED_DIRECTORY = 0o777
+
+
+# Exists while the files are written. Maps each to its checksum from before, and to its new content or None.
+_UNFINISHED = StateFile(
+    DIRECTORY / "init-unfinished.json",
+    1,
+    lambda data: {
+        name: (before, None if content is None else bytes.fromhex(content))
+        for name, (before, content) in data["files"].items()
+    },
+    deleting("Delete it."),
+)
 
 
 def apply(
@@ -36,7 +53,7 @@ def apply(
     New files are readable only by their owner, and existing files keep their mode. On an error, rolls back all changes
     and raises InitError.
     """
-    changes = _Changes()
+    changes, steps = _Changes(), [*steps]
     backups = []
     try:
         changes.folder(directory.parent, _SHARED_DIRECTORY)
@@ -44,10 +61,13 @@ def apply(
         for folder in (str(record.FILE.parent), *folders):
             changes.folder(directory / folder, PRIVATE_DIRECTORY)
         for step in steps:
-            path = directory / step.path
             if step.kind == REPLACE and step.before is not None:
                 backups.append(f"{step.path}.{stamp}~")
-                changes.write(directory / backups[-1], step.before, _mode(path))
+                changes.write(directory / backups[-1], step.before, _mode(directory / step.path))
+        wanted = {**{step.path: step.after for step in steps if step.writes}, **more}
+        changes.write(directory / _UNFINISHED.path, _intent(directory, wanted), PRIVATE_FILE)
+        for step in steps:
+            path = directory / step.path
             if step.kind == REMOVE:
                 changes.remove(path)
             elif step.writes and step.after is not None:
@@ -65,7 +85,51 @@ def apply(
         # Also roll back on Ctrl-C.
         changes.undo()
         raise
+    (directory / _UNFINISHED.path).unlink()
     return backups
+
+
+def checksum_of(path: Path) -> str:
+    """Return the checksum of a file, or "" if there is none. Raises OSError."""
+    return record.checksum(path.read_bytes()) if path.is_file() else ""
+
+
+@contextmanager
+def locked() -> Iterator[None]:
+    """Let one run of this user at a time compare and write. The cluster directory may not exist yet."""
+    with flocked(Path(C.DEFAULT_LOCAL_TMP).parent):
+        yield
+
+
+def _intent(directory: Path, wanted: Mapping[str, bytes | None]) -> bytes:
+    files = {
+        name: [checksum_of(directory / name), None if content is None else content.hex()]
+        for name, content in wanted.items()
+    }
+    return _UNFINISHED.dumps({"files": files}).encode()
+
+
+def finish(directory: Path) -> None:
+    """Complete the writes of a run that was killed, except to files that have changed since.
+
+    Otherwise the files that it wrote would count as the user's. Raises InitError and OSError.
+    """
+    with locked():
+        try:
+            files = _UNFINISHED.read(directory)
+        except StateError as exc:
+            raise InitError(str(exc)) from exc
+        if files is None:
+            return
+        for name, (before, content) in files.items():
+            path = (directory / name).resolve()
+            if checksum_of(path) != before:
+                continue
+            if content is None:
+                path.unlink(missing_ok=True)
+            else:
+                _Changes().write(path, content, PRIVATE_FILE)
+        (directory / _UNFINISHED.path).unlink()
 
 
 def _mode(path: Path) -> int:

@@ -19,6 +19,7 @@ from .._checks.deployed import backup
 from .._files.snapshots import coverage, store
 from .._files.snapshots.options import HOSTS, KEPT, Options, StoreError
 from .._files.state.store import StateError
+from .._inventory import deployed
 from .._lifecycle.playbooks import SNAPSHOT, extra_vars
 from .._live.installed import Installed
 from .._text.words import some
@@ -34,7 +35,7 @@ def is_needed(options: Options, hosts: Collection[Installed], operation: str) ->
     deploy and restore take one, but an apply that changed nothing does not.
     """
     try:
-        newest = store.latest(options.directory)
+        newest = store.latest(options.directory, deployed.identity(options.inventory_dir))
         if held := newest and coverage.read(options.inventory_dir, newest):
             return bool(backup.lacking(held, options.inventory_dir, hosts))
     except (OSError, StateError, StoreError):
@@ -42,11 +43,8 @@ def is_needed(options: Options, hosts: Collection[Installed], operation: str) ->
     return operation != "apply"
 
 
-def take(parent: Parent, options: Options, operation: str, rotate: bool) -> bool:
-    """Take the final snapshot, and return whether it succeeded. Raises RefusedError if interrupted.
-
-    A failure is only a warning, because the cluster has already been changed and verified.
-    """
+def take(parent: Parent, options: Options, operation: str, rotate: bool) -> None:
+    """Take the final snapshot. Raises RefusedError."""
     call = runs.caller(
         parent,
         f"k8n.cluster.{operation}",
@@ -56,17 +54,18 @@ def take(parent: Parent, options: Options, operation: str, rotate: bool) -> bool
     )
     keep_all = [] if rotate else extra_vars(**{KEPT: 0})
     copied = options.last_copy
-    missing = Fix("The change is done, but no snapshot has it.", [playbook("snapshot")])
+    missing = Fix(
+        "The change is done and verified, but no snapshot has it.", [playbook("snapshot")]
+    )
     try:
         with attempt.without_terminal(options.inventory_dir):
             failed = call([SNAPSHOT, *keep_all])
     except StoppedError as exc:
         raise RefusedError("", f"Interrupted. {missing}") from exc
     if failed:
-        runs.announce(f"\nWARNING: the snapshot failed; fix the error above. {missing}")
-    elif copied[1] and copied == options.last_copy:
+        raise RefusedError("", f"The snapshot failed; fix the error above. {missing}")
+    if copied[1] and copied == options.last_copy:
         runs.announce(
             f"\nWARNING: the copy on {some(copied[1])} is from before this change. To copy every snapshot, set {HOSTS} "
             "in group_vars/all, then run k8n.cluster.snapshot."
         )
-    return not failed

@@ -41,7 +41,7 @@ def by_tags(import_tags: bool = True) -> bool:
     With `import_tags`, the tags that the current play inherits from its imports count too.
     """
     tags = {*context.CLIARGS.get("tags", ())}
-    if not tags or tags & _SPECIAL_TAGS or not _is_users_playbook():
+    if not tags or tags & _SPECIAL_TAGS or not is_users_playbook():
         return True
     if import_tags and ((play := _current_play()) is None or tags & {*map(str, play.tags)}):
         return True
@@ -52,12 +52,18 @@ def by_tags(import_tags: bool = True) -> bool:
         return True
 
 
+def is_partial(task: Any) -> bool:
+    """Return whether --tags selects only a part of the playbook that `task` belongs to."""
+    tags = {*context.CLIARGS.get("tags", ())}
+    return bool(tags) and tags.isdisjoint({"all", "untagged", *map(str, task.tags)} - {"always"})
+
+
 def by_limit(
     loader: Any, inventory: Mapping[str, Sequence[str]], pattern: str | list[str] = ""
 ) -> bool:
     """Return whether --limit includes a host that matches `pattern`, by default a cluster host."""
     limit = context.CLIARGS.get("subset")
-    if not limit or not _is_users_playbook():
+    if not limit or not is_users_playbook():
         return True
     # Lookups have no access to the run's inventory, so copy its groups, as ansible.builtin.inventory_hostnames does.
     manager = InventoryManager(loader, parse=False)
@@ -88,7 +94,7 @@ def _current_play() -> Any:
     return None
 
 
-def _is_users_playbook() -> bool:
+def is_users_playbook() -> bool:
     return INHERITED not in os.environ and not any(
         each.startswith("k8n.cluster.") or _PLAYBOOKS in Path(each).resolve().parents
         for each in context.CLIARGS.get("args", ())

@@ -104,7 +104,7 @@ def _judged(result: object) -> Judged | None:
 
 def _said(result: object, otherwise: str = "it returned nothing") -> str:
     said = result.get("msg") if isinstance(result, Mapping) else None
-    return " ".join(str(said or otherwise).split())
+    return " ".join(str(said or otherwise).split()).removeprefix("Task failed: ")
 
 
 def _is_problem(value: object) -> bool:

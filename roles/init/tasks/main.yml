@@ -35,6 +35,7 @@
   k8n.cluster.cluster_directory:
     path: "{{ __init_inputs.path }}"
     kubespray: "{{ __init_inputs.kubespray_path or omit }}"
+    inventory_before: "{{ __init_inputs.inventory_before }}"
     release: "{{ __init_inputs.kubespray_release }}"
     fetch: "{{ __init_inputs.kubespray_fetch }}"
     files: "{{ _init_files | combine(_init_inventory if __init_inputs.nodes else {}) }}"

@@ -90,6 +90,21 @@ argument_specs:
           k8n_hosts:
             description: Host pattern. The default is all hosts of the cluster.
             type: raw
+        - &confirm
+          k8n_confirm:
+            description: What a refusal has named, such as a variable or a pod, to accept it; only with C(-e).
+            type: list
+            elements: str
+        - &lock
+          <<: [*confirm]
+          k8n_break_lock:
+            description: IDs of cluster locks to ignore, or C(all); only with C(-e).
+            type: list
+            elements: str
+          k8n_lock_dir:
+            description: Directory of the lock on a host, writable by all SSH users; set it in the inventory.
+            type: path
+            default: /tmp
 
   preflight:
     short_description: Find what would make Kubespray fail
@@ -170,7 +185,7 @@ argument_specs:
             default: true
         - &store
           k8n_snapshot_dir:
-            description: Snapshot directory on the control node, one per cluster.
+            description: Snapshot directory on the control node.
             type: path
             default: .k8n/snapshots
           k8n_snapshot_hosts:
@@ -202,6 +217,7 @@ argument_specs:
     options: &adopt
       <<:
         - *verify
+        - *lock
         - &live
           k8n_ignore_live_settings:
             description: Variables that are neither compared with the running cluster nor cleaned up.
@@ -215,13 +231,16 @@ argument_specs:
       - "Common options: C(k8n_waivers)."
       - See C(docs/nodes.md).
     options: &kubespray
+      k8n_unprotected:
+        description: >-
+          Run all of Kubespray on a recorded cluster without a plan, a first host or a rollback; only with C(-e).
+        type: bool
+        default: false
       <<:
         - *audit
+        - *lock
         - &changes
-          k8n_confirm:
-            description: Variables whose change is intended, or what C(restore) may replace; only with C(-e).
-            type: list
-            elements: str
+          <<: [*confirm]
           k8n_full_run:
             description: Apply settings with all of C(cluster.yml) on all hosts, and never skip downloads.
             type: bool
@@ -257,43 +276,6 @@ argument_specs:
         description: Snapshots to keep of each kind, 0 for all; in C(group_vars/all) or with C(-e).
         type: int
         default: 5
-
-  deploy:
-    short_description: Check and prepare the hosts, run Kubespray, verify
-    description:
-      - "Example: C(ansible-playbook k8n.cluster.deploy -b)"
-      - "Common options: C(k8n_fetch_kubeconfig)."
-      - See C(docs/install.md).
-    options: &deploy
-      <<:
-        - *adopt
-        - *kubespray
-        - *between
-        - *snapshot
-        - &closing
-          k8n_snapshot_after_change:
-            description: End with a snapshot if keys, hosts, versions or settings have changed. C(up) always takes one.
-            type: bool
-            default: true
-        - &lock
-          k8n_break_lock:
-            description: IDs of cluster locks to ignore, or C(all); only with C(-e).
-            type: list
-            elements: str
-          k8n_lock_dir:
-            description: Directory of the lock on a host, writable by all SSH users; set it in the inventory.
-            type: path
-            default: /tmp
-
-  up:
-    short_description: Create the cluster directory, deploy, then take a snapshot
-    description:
-      - "Example: C(ansible-playbook k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4 -e k8n_user=admin)"
-      - "Common options: C(kubespray_version), C(k8n_control_plane), C(k8n_trust_host_keys)."
-      - Add C(-K) for a sudo password, and C(-k) for an SSH password.
-      - See C(docs/install.md).
-    options:
-      <<: [*init, *deploy]
 
   plan:
     short_description: Show the steps that make the cluster match the inventory
@@ -336,7 +318,11 @@ argument_specs:
         - *changes
         - *lock
         - *snapshot
-        - *closing
+        - &closing
+          k8n_snapshot_after_change:
+            description: End with a snapshot if keys, hosts, versions or settings have changed. C(up) always takes one.
+            type: bool
+            default: true
         - &opened
           k8n_snapshot:
             description: Snapshot file; for C(restore), also C(latest).
@@ -346,7 +332,7 @@ argument_specs:
             description: Private key file that decrypts the snapshot.
             type: path
       k8n_restore_cluster:
-        description: Cluster name that confirms a restore without a prompt; only with C(-e).
+        description: Name of the cluster directory, which confirms a restore without a prompt; only with C(-e).
         type: str
       k8n_restore_data:
         description: With C(false), only keys are taken from the snapshot.
@@ -375,7 +361,7 @@ argument_specs:
             default: true
         - &wipe
           k8n_reset:
-            description: Cluster name that confirms a host reset without a prompt; only with C(-e).
+            description: Name of the cluster directory, which confirms a host reset without a prompt; only with C(-e).
             type: str
         - &size
           k8n_batch_size:
@@ -392,12 +378,31 @@ argument_specs:
       - "Example: C(ansible-playbook k8n.cluster.converge -e k8n_auto_approve=true)"
       - "Common options: C(k8n_fetch_kubeconfig), C(k8n_reset)."
       - See C(docs/existing-repository.md).
-    options:
-      <<: [*apply, *deploy]
+    options: &converge
+      <<: [*apply, *kubespray]
       k8n_auto_approve:
-        description: Apply the plan without a saved plan or a prompt, unless a step can lose data.
+        description: Apply the plan without a saved plan or a prompt, unless it can lose data or needs a decision.
         type: bool
         default: false
+
+  deploy:
+    short_description: Install a cluster; for a recorded one, the same as converge
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.deploy -b)"
+      - "Common options: C(k8n_fetch_kubeconfig)."
+      - See C(docs/install.md).
+    options:
+      <<: [*converge]
+
+  up:
+    short_description: Create the cluster directory, deploy, then take a snapshot
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4 -e k8n_user=admin)"
+      - "Common options: C(kubespray_version), C(k8n_control_plane), C(k8n_trust_host_keys)."
+      - Add C(-K) for a sudo password, and C(-k) for an SSH password.
+      - See C(docs/install.md).
+    options:
+      <<: [*init, *converge]
 
   maintain:
     short_description: Drain, update, reboot and verify hosts in turn
@@ -440,6 +445,10 @@ argument_specs:
       - See C(docs/nodes.md).
     options:
       <<: [*levels, *snapshot, *lock, *wipe]
+      k8n_snapshot_before_reset:
+        description: Take a snapshot first if an etcd member has data; only with C(-e).
+        type: bool
+        default: true
 
   renew:
     short_description: Renew certificates that expire soon

@@ -154,7 +154,7 @@ argument_specs:
       prepare_firewall_sources:
         description:
           - Addresses and subnets that may reach the cluster's ports, the NodePorts and the pods. Include all hosts,
-            load balancers and API clients. If empty, all addresses are allowed.
+            load balancers and API clients. If empty, the networks of the nodes are allowed.
           - This option does not restrict SSH.
         type: list
         elements: str

@@ -13,7 +13,7 @@
       name: "{{ prepare_firewall }}"
       ports: "{{ __prepare_rules.ports }}"
       public_ports: "{{ prepare_firewall_ports }}"
-      sources: "{{ prepare_firewall_sources }}"
+      sources: "{{ __prepare_rules.sources }}"
       pod_subnets: "{{ __prepare_rules.pod_subnets }}"
       ipip: "{{ __prepare_rules.ipip }}"
       ssh_ports: "{{ [ansible_port | default(none)] | select | list }}"

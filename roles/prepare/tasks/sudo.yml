@@ -26,7 +26,9 @@
         name: "{{ __prepare_host.login }}"
         groups: "{{ __prepare_host.sudo_group or 'sudo' }}"
         append: true
-      when: __prepare_host.sudo_group | length > 0 or __prepare_host.packages == 'apt-get'
+      when:
+        - _prepare_route != 'become' or __prepare_host.sudo | length == 0
+        - __prepare_host.sudo_group | length > 0 or __prepare_host.packages == 'apt-get'
 
     - name: Report that the host has no sudo group
       ansible.builtin.debug:
@@ -34,6 +36,7 @@
           {{ __prepare_host.os }} has neither a sudo nor a wheel group, so
           {{ __prepare_host.login }} was not added to one. Set prepare_passwordless_sudo to give it a sudoers entry.
       when:
+        - _prepare_route != 'become' or __prepare_host.sudo | length == 0
         - __prepare_host.sudo_group | length == 0
         - __prepare_host.packages != 'apt-get'
         - not prepare_passwordless_sudo | bool

@@ -4,7 +4,8 @@
 
 """Run playbooks/kubespray.yml with unreachable hosts, and with a Kubespray that has known faults.
 
-Kubespray is a stub. The hosts are mocks: ssh is a script that runs nothing, so each probe fails as on a blank host.
+Kubespray is a stub. The hosts are mocks: ssh is a script that runs nothing, so each probe fails as on a blank host,
+and no host can be locked.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ LOSE_N2 = [
 ]
 
 
-def run(folder, tasks, *arguments, play=(), files=()):
+def run(folder, tasks, *arguments, play=(), files=(), callback="default"):
     plays = [{"hosts": "all", "gather_facts": False, "tasks": tasks, **dict(play)}]
     own = {f"{KUBESPRAY}/{name}": text for name, text in dict(files).items()}
     own[f"{KUBESPRAY}/playbooks/cluster.yml"] = yaml.safe_dump(plays)
@@ -50,8 +51,8 @@ def run(folder, tasks, *arguments, play=(), files=()):
         (folder / name).write_text(text)
     (folder / "ssh").chmod(0o700)
     return isolated_ansible.ansible(
-        folder, "playbook", "-i", "hosts", "site.yml", "-b", *arguments,
-        ANSIBLE_SSH_EXECUTABLE=str(folder / "ssh"), ANSIBLE_PIPELINING="true",
+        folder, "playbook", "-i", "hosts", "site.yml", "-b", "-e", "k8n_break_lock=all", *arguments,
+        ANSIBLE_SSH_EXECUTABLE=str(folder / "ssh"), ANSIBLE_PIPELINING="true", ANSIBLE_STDOUT_CALLBACK=callback,
         ANSIBLE_CACHE_PLUGIN="jsonfile", ANSIBLE_CACHE_PLUGIN_CONNECTION=str(folder / "facts"),
     )  # fmt: skip
 
@@ -110,3 +111,29 @@ def test_assertion_that_raises_an_error_is_not_explained_as_false(tmp_path):
     said = " ".join(done.stdout.split())
     assert "Ansible cannot evaluate the condition:" in said and "division by zero" in said, said
     assert "not a host address" not in said and "STARTED" not in said
+
+
+def test_output_of_kubeadm_init_is_not_printed_as_loop_items(tmp_path):
+    tasks = [
+        {"set_fact": {"kubeadm_init": {"stdout_lines": ["--token abcdef.0123456789abcdef"]}}},
+        {"set_fact": {"line": "{{ item }}"}, "with_items": "{{ kubeadm_init.stdout_lines }}"},
+        {"debug": {"msg": "LENGTH {{ line | length }}"}},
+    ]
+    done = run(tmp_path, tasks)
+    assert "LENGTH 31" in done.stdout and "0123456789abcdef" not in done.stdout, done.stdout
+
+
+def test_value_from_a_vault_is_masked_on_the_screen_and_in_the_log(tmp_path):
+    (tmp_path / "group_vars").mkdir()
+    (tmp_path / "group_vars/all.yml").write_text("motto: planted-in-the-vault\n")
+    (tmp_path / "password").write_text("word")
+    opened = "--vault-password-file=password"
+    isolated_ansible.ansible(tmp_path, "vault", "encrypt", opened, "group_vars/all.yml")
+    tasks = [{"fail": {"msg": "rejected {{ motto }} today"}, "loop": ["{{ motto }}"]}]
+    roles = {"roles/kubespray_defaults/tasks/main.yml": yaml.safe_dump(tasks)}
+    included = {"include_tasks": "../roles/kubespray_defaults/tasks/main.yml"}
+    done = run(tmp_path, [included], opened, files=roles, callback="k8n.cluster.progress")
+    (log,) = tmp_path.glob("**/logs/*.log")
+    assert "Callback dispatch" not in done.stdout
+    for text in (done.stdout, log.read_text()):
+        assert "rejected" in text and "planted" not in text, text

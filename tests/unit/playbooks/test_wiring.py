@@ -51,6 +51,9 @@ def tasks(name: str) -> Iterator[dict[str, Any]]:
         {path.stem for path in PLAYBOOKS.glob("*.yml")}
         # These playbooks read no node variables.
         - {"controller", "dynamic_groups", "init", "unlock", "unpack", "up"}
+        # These import one of the next two.
+        - {"converge", "deploy"}
+        | {"__internal/converge", "__internal/install"}
     ),
 )
 def test_kubesprays_groups_are_created_before_any_variable_is_read(name):
@@ -61,43 +64,50 @@ def test_kubesprays_groups_are_created_before_any_variable_is_read(name):
 
 
 def test_deploy_runs_preflight_before_and_after_prepare_and_verifies_last() -> None:
-    first, *rest = imports("deploy")
+    first, *rest = imports("__internal/install")
     assert first == (
         "{{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.check_kubespray' }}"
     )
     assert rest == [
-        "__internal/bastion.yml",
-        "__internal/lock.yml",
+        "bastion.yml",
+        "lock.yml",
+        "choices.yml",
         "k8n.cluster.preflight_before_prepare",
-        "__internal/lock.yml",
-        "__internal/prepare.yml",
-        "__internal/preflight.yml",
+        "lock.yml",
+        "choices.yml",
+        "prepare.yml",
+        "{{ 'install_checked.yml' if ansible_check_mode else 'install_prepared.yml' }}",
+        "k8n.cluster.unlock",
+    ]
+    assert imports("__internal/install_prepared") == [
+        "preflight.yml",
         "k8n.cluster.kubespray",
         "k8n.cluster.activate",
         "k8n.cluster.verify",
         "",
-        "k8n.cluster.unlock",
     ]
-    assert "k8n.cluster.closing_snapshot" in entries("deploy")[-2]["tasks"][0]
-    assert entries("deploy")[-3]["vars"] == {"k8n_verify_after_deploy": True}
+    *_before, verify, snapshot = entries("__internal/install_prepared")
+    assert "k8n.cluster.closing_snapshot" in snapshot["tasks"][0]
+    assert verify["vars"] == {"k8n_verify_after_deploy": True}
 
 
-@pytest.mark.parametrize("name", ["deploy", "apply", "reset", "renew", "etcd_restore"])
-def test_playbooks_that_change_the_cluster_require_the_lock_and_release_it(name: str) -> None:
-    found = zip(imports(name), entries(name), strict=True)
-    assert any(
-        each in ("k8n.cluster.lock", "__internal/lock.yml")
-        and "_k8n_lock_required" not in entry.get("vars", {})
-        for each, entry in found
-    )
+@pytest.mark.parametrize(
+    "name",
+    [
+        "__internal/install", "adopt", "apply", "etcd_restore", "kubespray", "maintain", "prepare", "renew", "reset",
+        "restore",
+    ],
+)  # fmt: skip
+def test_playbooks_that_change_hosts_or_state_take_the_lock_and_release_it(name):
+    assert {"k8n.cluster.lock", "__internal/lock.yml", "lock.yml"} & {*imports(name)}
     assert imports(name)[-1] == "k8n.cluster.unlock"
 
 
 def test_kubespray_playbook_runs_the_audit_first_and_takes_ignore_assert_errors_from_it() -> None:
-    first, *_between, last, _hosts, _reset, _dns = imports("kubespray")
+    first, *_between, last, _hosts, _reset, _dns, _unlock = imports("kubespray")
     assert first == "k8n.cluster.audit"
     assert "lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster'))" in last
-    assert entries("kubespray")[-4]["vars"] == {
+    assert entries("kubespray")[-5]["vars"] == {
         "ignore_assert_errors": "{{ __k8n_ignore_assert_errors }}",
         "__k8n_ignore_assert_errors": False,
         "__k8n_skip": {},
@@ -261,7 +271,7 @@ def arguments(name: str, module: str) -> dict[str, Any]:
 
 
 def test_adopt_runs_verify_without_comparing_against_the_existing_state_files() -> None:
-    (adopt,) = entries("adopt")
+    _lock, adopt, _unlock = entries("adopt")
     assert adopt["ansible.builtin.import_playbook"] == "k8n.cluster.verify"
     assert adopt["vars"] == {"k8n_adopt": True}
     compared = arguments("tasks/judge", "deployed_check")
@@ -339,13 +349,15 @@ def test_etcd_member_removal_runs_on_a_remaining_member(
 
 def test_reset_does_nothing_until_confirmed_with_the_cluster_name() -> None:
     confirmed = "__k8n_reset.confirmed | default(false) is truthy"
-    _kubespray, ask, _lock, snapshot, audit, reset, dns, forget, _unlock = entries("reset")
+    _kubespray, ask, _lock, snapshot, _firewall, audit, reset, dns, forget, _unlock = entries(
+        "reset"
+    )
     # The confirmation play needs the tag `always`, or `--tags reset` would skip it.
     assert ask["tags"] == ["always"]
     assert ask["tasks"][-1]["any_errors_fatal"] is True
     assert snapshot["when"] == confirmed.replace("confirmed", "snapshot")
     assert audit["vars"] == {"_k8n_audited": "reset"}
-    assert reset["when"] == [confirmed, entries("kubespray")[-4]["when"]]
+    assert reset["when"] == [confirmed, entries("kubespray")[-5]["when"]]
     assert dns["tasks"][0]["when"] == confirmed
     assert reset["vars"]["reset_confirmation"] is True
     # The state file is deleted only if all hosts were reached. Otherwise it is kept, because it still describes the

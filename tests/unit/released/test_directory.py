@@ -30,7 +30,7 @@ RELOAD = {
     "hosts.json": lambda path: drift.STATE.dumps({"hosts": drift.STATE.read(path)}),
     "plan.json": lambda path: model.STATE.read(path).text(),
     "plan-result.json": lambda path: result.STATE.dumps(result.STATE.read(path)),
-    "settings.json": lambda path: recorded.STATE.dumps(recorded.STATE.read(path)._asdict()),
+    "settings.json": lambda path: recorded.STATE.read(path).text(),
     "snapshot.json": lambda path: coverage.STATE.dumps(coverage.STATE.read(path)._asdict()),
     "steps.json": lambda path: run.TIMES.dumps({"seconds": run.TIMES.read(path)}),
 }

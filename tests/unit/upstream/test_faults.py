@@ -232,7 +232,12 @@ def test_no_kubeadm_reset_runs_on_a_member_of_a_standalone_etcd(version, release
     local = f"ansible_connection=local\nansible_python_interpreter={sys.executable}"
     more = f"[kube_control_plane]\nc\n[all:vars]\n{local}"
     met = faults.met(root, ["cluster"], *inventory_of(root, tmp_path, {}, more))
-    play = {"hosts": "a,c", "gather_facts": False, "vars": {"etcd_deployment_type": "host"}, "tasks": resets}  # fmt: skip
+    play = {
+        "hosts": "a,c",
+        "gather_facts": False,
+        "vars": {"etcd_deployment_type": "host"},
+        "tasks": resets,
+    }
     (tmp_path / "play.yml").write_text(json.dumps([play]))
     site = {"import_playbook": "play.yml", "when": SKIPS, "vars": {"skip": met.skip}}
     (tmp_path / "site.yml").write_text(json.dumps([site]))

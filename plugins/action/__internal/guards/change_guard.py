@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import os
 from contextlib import suppress
 from typing import Any, ClassVar
 
@@ -17,13 +16,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import entry
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.history import History
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard, text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
-from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import STEP
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
 
@@ -41,6 +40,12 @@ class ActionModule(ControllerAction):
         try:
             history = view.history(before, hosts=hosts) if before else None
             risks = guard.risks_of(view, arguments["states"], history, deletes_leftovers=False)
+            changed = (
+                _changed(view, history)
+                if history and not entry.is_unprotected(self._loader)
+                else []
+            )
+            risks += guard.out_of_sight(history, changed) if history and changed else []
         except (collection.KubesprayError, OSError) as exc:
             raise RefusedError("", str(exc)) from exc
         if refused := guard.refusals(risks, confirmed):
@@ -56,19 +61,26 @@ class ActionModule(ControllerAction):
             )
         for line in guard.confirmations(risks, confirmed):
             say(line)
-        if STEP not in os.environ and history and (changed := _changed(view, history)):
-            say(
+        if changed:
+            refusal = (
+                f"This run would apply changed settings to all its hosts at once, without a rollback: {some(changed)}.",
                 Fix(
-                    f"\nWARNING: this run applies changed settings to all its hosts at once, and nothing is rolled "
-                    f"back if they fail: {some(changed)}. k8n.cluster.apply tries them on one host first.",
-                    [playbook("plan", purpose="To do that instead, stop this run. Then")],
-                )
+                    "A plan tries them on one host first. To run Kubespray without that protection, add: "
+                    f"-e {entry.UNPROTECTED}=true",
+                    [playbook("plan")],
+                ),
+            )
+            raise RefusedError(
+                "\n".join(text.refusals([refusal])), "Kubespray was not started. See REFUSED above."
             )
         return {"confirmed": sorted({risk.variable for risk in risks})}
 
 
 def _changed(view: RunView, history: History) -> list[str]:
-    """Return the changed settings, except those that deployed.json records, because settings.json never has them."""
+    """Return the changed settings.
+
+    Those that deployed.json records are left out, because settings.json never has them.
+    """
     record = None
     with suppress(StateError):
         record = deployed.STATE.read(view.directory) if view.directory else None

@@ -45,7 +45,7 @@ class ActionModule(ControllerAction):
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        if self._task.check_mode or holder.is_inherited():
+        if self._task.check_mode:
             return {"hosts": []}
         given = load_extra_vars(self._loader).get(holder.BREAK, "")
         broken = list(map(str, given)) if isinstance(given, list) else str(given).split(",")

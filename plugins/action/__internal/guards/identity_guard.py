@@ -10,6 +10,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import git
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.contract import check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery import identity
@@ -40,4 +41,6 @@ class ActionModule(ControllerAction):
             raise RefusedError(
                 "\n".join(text.refusals([refused])), "Kubespray was not started. See REFUSED above."
             )
+        if view.directory and not self._task.check_mode:
+            git.before_kubespray(view.directory)
         return {"established": hosts.established}

@@ -33,6 +33,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     say,
     say_operation,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import entry
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import selection as selected
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, needs
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.contract import check
@@ -47,7 +49,7 @@ class ActionModule(ControllerAction):
 
     spec: ClassVar = {
         "read_only": {"type": "bool", "default": False},
-        "adds_become": {"type": "bool", "default": False},
+        "converge": {"type": "bool", "default": False},
         "operation": {"type": "str", "default": "", "choices": ["", "deploy", "restore"]},
     }
 
@@ -96,7 +98,17 @@ class ActionModule(ControllerAction):
                 f"--limit {context.CLIARGS.get('subset')} matches no host of the cluster. Include at least one, "
                 "or remove --limit."
             )
-        unprivileged = self._without_become(cluster, task_vars, arguments["adds_become"])
+        if arguments["converge"] and selected.is_partial(self._task):
+            partial = (
+                "--tags selects only a part of this playbook, but the cluster is changed by a whole plan. Remove "
+                f"--tags, or run those tasks without a plan and a rollback: -e {entry.UNPROTECTED}=true"
+            )
+            # In the user's playbook, the tags may be meant for other plays.
+            if selected.is_users_playbook():
+                self._display.warning(f"The cluster was not compared or changed. {partial}")
+            else:
+                mistakes.append(partial)
+        unprivileged = self._without_become(cluster, task_vars, arguments["converge"])
         if unprivileged:
             mistakes.append(
                 f"Kubespray requires root, but become is disabled for {_some(unprivileged)}. "

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
@@ -22,7 +23,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings impor
     downloads as download_checks,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import wrong
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import record
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.plan import is_sample
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups as _groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import (
     collection,
@@ -38,6 +42,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings im
     collect,
     downloads,
     images,
+    overridden,
     unloaded,
     unread,
 )
@@ -80,6 +85,8 @@ class ActionModule(ControllerAction):
                 images.mirrors_format_error(values),
                 *self._given(root, found, values, directory),
                 not_loaded=lambda: self._not_loaded(root, values),
+                outranked=lambda: self._outranked(directory, values) if directory else (),
+                is_deployed=directory is not None and (directory / deployed.FILE).exists(),
             )
             settings = collect.settings(kubespray, cluster)
             judged.add(download_checks.CHECKS, download_checks.judge(values, settings["downloads"]))
@@ -102,6 +109,11 @@ class ActionModule(ControllerAction):
         layout = unloaded.Layout.of_run(self._task.get_variable_manager())
         return unloaded.Search(layout, self._loader, known, values).find()
 
+    def _outranked(self, directory: Path, values: Values) -> Iterable[overridden.Overridden]:
+        copies = [*filter(is_sample, record.read(directory).files)]
+        manager = self._task.get_variable_manager()
+        return overridden.find(directory, copies, manager, self._loader, values) if copies else ()
+
     def _given(
         self, root: Path, found: dict[str, Any], values: Values, directory: Path | None
     ) -> tuple[list[unread.Unread] | Unknown, list[booleans.AsText] | Unknown]:
@@ -109,7 +121,7 @@ class ActionModule(ControllerAction):
         # Before ansible-core 2.19 this setting does not exist, and non-boolean conditionals are always allowed.
         strict = not getattr(C, "ALLOW_BROKEN_CONDITIONALS", True)
         try:
-            as_text = booleans.find(found, root, directory, strict=strict)
+            as_text = booleans.find(found, root, directory)
             return (
                 [
                     *unread.find(found, variable_names.known(root), directory),

@@ -10,6 +10,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.module_utils._firewall.model import FirewallError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import firewall_rules
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
@@ -34,7 +35,11 @@ class ActionModule(ControllerAction):
             task_vars["hostvars"][name],
             arguments["settings"] or {},
         )
+        cluster = groups.hosts(task_vars["groups"]) or task_vars["ansible_play_hosts_all"]
+        peers = ((each, Settled(task_vars["hostvars"][each])) for each in cluster)
         try:
-            return firewall_rules.rules(host, arguments["sources"], arguments["public_ports"])
+            return firewall_rules.rules(
+                host, arguments["sources"], arguments["public_ports"], peers
+            )
         except FirewallError as exc:
             raise RefusedError("", str(exc)) from exc

@@ -16,6 +16,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     ara,
     directory,
     make,
+    nodes,
     pin,
     plan,
     report,
@@ -37,6 +38,7 @@ class ActionModule(ControllerAction):
     spec: ClassVar = {
         "path": {"type": "str", "required": True},
         "files": {"type": "dict", "required": True},
+        "inventory_before": {"type": "str"},
         "kubespray": {"type": "path"},
         "release": {"type": "dict", "default": {"release": ""}},
         "fetch": {"type": "bool", "default": False},
@@ -55,20 +57,26 @@ class ActionModule(ControllerAction):
             path = directory.resolve(arguments["path"])
             checkout = Path(arguments["kubespray"]) if arguments["kubespray"] else None
             chosen = source.Source(pin.Pin(**arguments["release"]), checkout, arguments["fetch"])
-            with source.opened(chosen) as kubespray:
+            with source.opened(chosen) as kubespray, write.locked():
+                if arguments["inventory_before"] not in (
+                    None,
+                    write.checksum_of(path / nodes.FILE),
+                ):
+                    raise InitError(
+                        f"Another run has just written {path / nodes.FILE}. Check it, then run this command again."
+                    )
                 made = make.prepare(
                     path,
                     kubespray.path,
                     {name: str(text).encode() for name, text in arguments["files"].items()},
                     arguments["known_hosts"].encode(),
                     arguments["overwrite"],
-                    is_up=arguments["goes_on"],
                     release=kubespray.release,
                 )
-            backups = []
-            if not check:
-                stamp = time.strftime("%Y-%m-%d@%H:%M:%S")
-                backups = write.apply(path, arguments["folders"], made.steps, made.more, stamp)
+                backups = []
+                if not check:
+                    stamp = time.strftime("%Y-%m-%d@%H:%M:%S")
+                    backups = write.apply(path, arguments["folders"], made.steps, made.more, stamp)
         except InitError as exc:
             raise RefusedError(
                 str(exc),

@@ -12,7 +12,7 @@ import re
 import shutil
 import sys
 from collections.abc import Callable
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any, ClassVar, TypeVar
 
@@ -43,6 +43,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     questions,
     record,
     source,
+    write,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import options as options_of
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.mistakes import (
@@ -58,7 +59,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.given import BASTION
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
-from ansible_collections.k8n.cluster.plugins.plugin_utils._text.fixes import extended
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import is_vaulted
 
@@ -119,6 +119,9 @@ class ActionModule(ControllerAction):
         path = tried(lambda: directory.resolve(arguments["path"]))
         # If the path is invalid, still validate the other inputs.
         place = path or Path("/nonexistent")
+        if not self._task.check_mode:
+            tried(lambda: write.finish(place))
+        before = tried(lambda: write.checksum_of(place / nodes.FILE))
         last = tried(lambda: record.read(place)) or record.Record()
         marked: list[str] = []
         entries = tried(
@@ -171,14 +174,8 @@ class ActionModule(ControllerAction):
             offered = tried(lambda: _offered(arguments["known_hosts"]))
         callbacks = tried(lambda: ara.callback_plugins(place, sys.executable)) if arguments["ara"] else ""  # fmt: skip
         dropped = nodes.dropped(_known(loader, place), hosts) if hosts is not None else ""
-        if dropped and arguments["goes_on"]:
-            mistakes.append(
-                extended(
-                    dropped,
-                    f" For another cluster, set a different {directory.VARIABLE}. If this cluster was never "
-                    "deployed, run k8n.cluster.init with these nodes first.",
-                )
-            )
+        if dropped and nodes.FILE not in overwrite:
+            mistakes.append(dropped)
         notes = [ignored] if ignored else []
         if hosts and not inventory.is_file():
             notes += _renamed(loader, place, hosts)
@@ -193,18 +190,19 @@ class ActionModule(ControllerAction):
                 "Nothing was written.",
             )
         say(nodes.overview(hosts))
-        if dropped:
-            # Print the message directly as well, because Ansible wraps warnings, which would break the command in it.
-            say(str(dropped))
-            dropped = Fix(dropped).text
         cores, memory = machine.cores(), machine.memory_mb()
         return {
-            **({"warnings": [*([dropped] if dropped else []), *notes]} if dropped or notes else {}),
+            **({"warnings": notes} if notes else {}),
+            "inventory_before": before,
             "path": str(path),
             "nodes": entries,
             "options": options,
             "hosts": len(hosts),
-            "targets": [_connection_details(host) for host in hosts if not host.local],
+            "targets": [
+                _connection_details(host)
+                for host in (*dict.fromkeys(each.bastion for each in hosts), *hosts)
+                if host and not host.local
+            ],
             "kubespray_path": str(kubespray.path or ""),
             "kubespray_release": asdict(kubespray.release),
             "kubespray_fetch": kubespray.fetch,
@@ -238,7 +236,11 @@ def _hosts(
 
 def _connection_details(host: nodes.Target) -> dict[str, Any]:
     """Return a host's connection details in the format of k8n.cluster.host_keys."""
-    return {name: value for name, value in asdict(host).items() if name not in ("own", "groups")}
+    return {
+        name: value
+        for name, value in asdict(host).items()
+        if name not in ("own", "groups", "bastion")
+    }
 
 
 def _known(loader: DataLoader, path: Path) -> list[nodes.Target]:
@@ -323,10 +325,13 @@ def _targets(loader: DataLoader, inventory: InventoryData, path: Path) -> list[n
             host.name: _values(variables.get_vars(host=host), loader)
             for host in inventory.hosts.values()
         }
-        # Remove the bastion from the hosts whose SSH host keys are recorded: ssh connects to it with the user's own
-        # configuration and known_hosts.
         bastion = values.pop(BASTION, {})
-        return [nodes.target(name, each, nodes.jump(bastion)) for name, each in values.items()]
+        jump = nodes.jump(bastion)
+        through = nodes.target(BASTION, bastion) if jump else None
+        return [
+            replace(nodes.target(name, each, jump), bastion=through)
+            for name, each in values.items()
+        ]
     except AnsibleError as exc:
         raise _unreadable(path.parent, exc) from exc
 

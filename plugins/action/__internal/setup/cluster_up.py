@@ -101,7 +101,6 @@ class ActionModule(ControllerAction):
         if needed and not version and (selected := selection.selected(path)):
             version = selected.version
         downloads = needed and self._downloads_python(path, version, python, agreed)
-        expected = python_choice.expected(version) if needed else None
         command = up.command(
             Parent(self._loader).argv(up.PLAYBOOK, without=("inventory",)),
             (),
@@ -113,7 +112,6 @@ class ActionModule(ControllerAction):
             "path": str(path),
             "nodes": given,
             "controller": needed,
-            "kubespray": expected.version if expected else "",
             "download_python": agreed or downloads,
             "new": not any((path / each).exists() for each in (source.CURRENT, deployed.FILE)),
             "command": masked(command.typed)[0],

@@ -13,6 +13,7 @@ author:
 description:
   - Compares Kubespray's variables with the live API servers and with C(.k8n/settings.json). It fails if a run would,
     for example, switch encryption at rest off, remove an authenticator or move a data directory.
+  - Outside a step of C(apply), it also fails if any recorded setting has changed, unless C(k8n_unprotected) is set.
   - The extra variable C(k8n_confirm) names the variables whose change is intended.
   - Runs on the control node and contacts no host. Run it once, with C(run_once).
 extends_documentation_fragment:

@@ -30,8 +30,8 @@ options:
     type: bool
     default: false
     version_added: 0.4.0
-  adds_become:
-    description: Whether the playbook runs Kubespray with C(-b) by itself, so that the command needs no such option.
+  converge:
+    description: Whether the playbook is C(converge), which needs no C(-b) and cannot run in part.
     type: bool
     default: false
     version_added: 0.5.0

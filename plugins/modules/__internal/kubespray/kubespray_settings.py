@@ -636,8 +636,8 @@ problems:
     id:
       description:
         - V(proxy_invalid), V(checksum_missing), V(image_reference_invalid),
-          V(kube_version_unknown), V(registry_invalid), V(download_url_invalid), V(variable_unread) or
-          V(boolean_as_text).
+          V(kube_version_unknown), V(registry_invalid), V(download_url_invalid), V(variable_unread),
+          V(variable_overridden), V(kube_version_end_of_life) or V(boolean_as_text).
         - V(setting_invalid), V(api_endpoint_misconfigured), V(dns_misconfigured), V(network_misconfigured) or
           V(component_misconfigured) for a requirement that Kubespray does not assert.
       type: str

@@ -47,6 +47,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+sources:
+  description: O(sources), or else the /24 or /64 network of each host of the cluster.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.6.0
 ports:
   description: The ports that other hosts connect to, including the NodePort range.
   type: list

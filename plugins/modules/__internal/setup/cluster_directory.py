@@ -29,6 +29,10 @@ attributes:
     support: full
     details: The diff also covers files that are left alone.
 options:
+  inventory_before:
+    description: The checksum that the inventory must still have; empty if it must not exist.
+    type: str
+    version_added: 0.6.0
   path:
     description: The cluster directory. It is created if missing.
     type: str

@@ -110,6 +110,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+inventory_before:
+  description: The checksum of the present inventory, or an empty string.
+  returned: success
+  type: str
+  version_added: 0.6.0
 path:
   description: The absolute path of the cluster directory.
   type: str

@@ -69,11 +69,6 @@ controller:
   description: Whether Kubespray must be installed into the directory first.
   type: bool
   returned: success
-kubespray:
-  description: The version of the Kubespray to install, as far as it is known before the download, or an empty string.
-  type: str
-  returned: success
-  sample: 2.32.1
 download_python:
   description: Whether a download of Python is allowed, by O(download_python) or at the prompt.
   type: bool

@@ -6,16 +6,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: first_login
-short_description: Test the SSH login for a new cluster, and record its DNS servers and proxy mode (building block)
+short_description: Test the SSH login for a new cluster (building block)
 version_added: 0.4.0
 author:
   - The k8n maintainers (@k8n)
 description:
   - Logs in to every host with the directory's inventory and the options of this run, and fails if that does not work.
-  - Writes the DNS servers that all hosts share to C(group_vars/all/00-upstream-dns.yml), unless the inventory
-    configures DNS or a host has a kubelet.
-  - Chooses nftables or iptables mode for kube-proxy and writes it to C(group_vars/all/00-kube-proxy.yml), unless the
-    inventory sets the mode, has a setting of ipvs mode or turns kube-proxy off, or a host has a kubelet.
   - Does nothing in check mode, for a deployed cluster, or if C(site.yml) was edited. Changes no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
@@ -25,10 +21,6 @@ options:
     description: The cluster directory.
     type: path
     required: true
-  kubespray:
-    description: The version of the Kubespray that will be installed. If empty, that of the directory's sample is used.
-    type: str
-    default: ""
 """
 
 EXAMPLES = r"""

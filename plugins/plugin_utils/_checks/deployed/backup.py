@@ -24,6 +24,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 from ..._files.snapshots import coverage, store
 from ..._files.snapshots.options import HOSTS, MAX_AGE, Options, StoreError
 from ..._files.state.store import StateError
+from ..._inventory.deployed import identity
 from ..._inventory.local import is_this_machine
 from ..._live.installed import Installed, parse
 from ..._text.outside import address, word
@@ -60,7 +61,8 @@ def evaluate(options: Options, now: float) -> Iterator[Finding]:
             yield Skipped(_ID, f"{MAX_AGE} is not set.")
             return
         directory = options.directory
-        newest = max(filter(None, map(store.taken, store.snapshots(directory))), default=None)
+        found = store.newest_first(directory, identity(options.inventory_dir))
+        newest = next(map(store.taken, found), None)
     except (StoreError, OSError) as exc:
         yield warn(_ID, f"Cannot check the age of the snapshots: {exc}", "Correct the setting.")
         return
@@ -90,7 +92,7 @@ def availability(options: Options, cluster: Cluster, expected: bool) -> Iterator
         return
     try:
         directory = options.directory
-        newest = store.latest(directory)
+        newest = store.latest(directory, identity(options.inventory_dir))
     except (StoreError, OSError) as exc:
         yield from (
             Unknown(each, f"Cannot list the snapshots: {exc}")

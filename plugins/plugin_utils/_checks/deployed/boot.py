@@ -76,5 +76,6 @@ def _missing(files: Sequence[Mapping[str, str]]) -> Finding:
         _MISSING,
         message,
         "Do not restart the host. Restore the files from a backup; a snapshot has the certificate directories. "
-        "k8n.cluster.deploy writes binaries, etcd certificates and Kubespray's configuration files again.",
+        "k8n.cluster.deploy -e k8n_unprotected=true writes binaries, etcd certificates and Kubespray's "
+        "configuration files again.",
     )

@@ -34,7 +34,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     warn,
 )
 
-from ..commands import playbook, restart
+from ..commands import playbook, redeploy, restart
 from ..model import Finding, Unknown
 from .model import Cluster, deployed, listed
 
@@ -88,7 +88,7 @@ _FIXES = {
     "https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates for the steps.",
     ETCD: Fix(
         "Deploy again: Kubespray issues new etcd certificates in every run, unless force_etcd_cert_refresh is false.",
-        [playbook("deploy")],
+        [redeploy()],
     ),
     OTHER: "Neither Kubespray nor Kubernetes issued this certificate. Renew it with the tool that issued it.",
 }

@@ -14,8 +14,8 @@ from collections.abc import Iterator
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
-from ..._text.secrets import masked
-from ..commands import container_log, journal, playbook
+from ..._text.mask import Mask
+from ..commands import container_log, journal, redeploy
 from ..isolation import isolated
 from ..model import Finding, Stage, Unknown
 from .model import CLUSTER, Cluster, deployed, listed
@@ -73,7 +73,7 @@ def _host(cluster: Cluster, host: str) -> Iterator[Finding]:
             "This host is in the group kube_control_plane, but Kubernetes is not installed on it: there is no "
             f"{' and no '.join(part['missing'])}.",
             "Deploy again, and check the output of Kubespray's play 'Install the control plane' for this host.",
-            [playbook("deploy")],
+            [redeploy()],
         )
         yield Unknown(
             "api_server_silent", "Kubernetes is not installed on this control plane host."
@@ -83,7 +83,7 @@ def _host(cluster: Cluster, host: str) -> Iterator[Finding]:
             "api_server_silent",
             "The API server on this host does not respond to local requests with admin.conf: "
             f"{part['errors'].get('version')}."
-            + (f" Last log message: {masked(part['last_words'])}" if part["last_words"] else ""),
+            + (f" Last log message: {Mask()(part['last_words'])}" if part["last_words"] else ""),
             "Correct the error in the API server log or the kubelet log. The kubelet restarts the API server within "
             "five minutes of a change to /etc/kubernetes/manifests/kube-apiserver.yaml.",
             [container_log("kube-apiserver"), journal("kubelet")],

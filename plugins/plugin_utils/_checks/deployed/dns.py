@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 )
 
 from ..._text.outside import word
-from ..commands import playbook
+from ..commands import redeploy
 from ..isolation import isolated, isolated_by_place
 from ..model import Finding, Skipped, Unknown
 from . import view
@@ -100,7 +100,7 @@ def _down(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
                 "There is no CoreDNS pod in kube-system"
                 + ("" if deployments else ", and no CoreDNS Deployment")
                 + ": pods cannot resolve names.",
-                Fix("Deploy again: Kubespray recreates CoreDNS.", [playbook("deploy")])
+                Fix("Deploy again: Kubespray recreates CoreDNS.", [redeploy()])
                 if not deployments
                 else Fix(
                     "Correct the error in the events of the CoreDNS ReplicaSet.",

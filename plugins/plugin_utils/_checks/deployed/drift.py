@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 from ..._files.state.store import RESTORE_OR_ADOPT, StateFile, tables
 from ..._inventory.deployed import Deployed
 from ..._text.outside import printable, word
-from ..commands import playbook
+from ..commands import playbook, redeploy
 from ..model import Finding, Skipped
 from .model import deployed, listed
 from .shape import SETTINGS, fits
@@ -136,9 +136,9 @@ def problem(differences: Sequence[Difference], is_applying: bool = False) -> Pro
         _ID,
         message,
         "Revert the change or keep it. To keep the change, add it to group_vars first; "
-        "otherwise the next deploy reverts it.",
+        "otherwise the next run of Kubespray reverts it.",
         [
-            playbook("deploy", *(_PODS if pods else ()), purpose="To revert it"),
+            redeploy(*(_PODS if pods else ()), purpose="To revert it"),
             playbook("adopt", purpose="To keep it"),
         ],
     )

@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 from ..._inventory import quorum
 from ..._live.etcd import EtcdState, Member
 from ..._text.outside import word
-from ..commands import container_log, journal, playbook, restart
+from ..commands import container_log, journal, playbook, redeploy, restart
 from ..isolation import isolated
 from ..model import Check, Finding, Stage, Unknown
 from . import etcd_database
@@ -99,7 +99,7 @@ def _host(cluster: Cluster, view: EtcdState, host: str) -> Iterator[Finding]:
             "This host is in the group etcd, but etcd is not installed: there is no /etc/etcd.env with etcdctl's "
             "certificate in it.",
             "Deploy again on all hosts, and check the output of Kubespray's role etcd for this host.",
-            [playbook("deploy")],
+            [redeploy()],
         )
         yield from _unknown(HOST_CHECKS[1:], "etcd is not installed on this host.")
         return

@@ -43,7 +43,7 @@ _ALARMS = {
         "its database has reached its quota, and etcd refuses every write",
         Fix(
             "Compact and defragment the database, then disarm the alarm. If the alarm returns, raise "
-            "etcd_quota_backend_bytes and deploy again.",
+            "etcd_quota_backend_bytes and apply that change.",
             [
                 on_host(f"etcdctl.sh compact $({_REVISION})"),
                 on_host("etcdctl.sh defrag --cluster"),

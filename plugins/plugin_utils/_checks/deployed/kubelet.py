@@ -22,8 +22,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 )
 
 from ..._live.nodes import Node
+from ..._text.mask import Mask
 from ..._text.outside import word
-from ..._text.secrets import masked
 from ..commands import journal, restart
 from ..isolation import isolated
 from ..model import Finding, Unknown
@@ -122,7 +122,7 @@ def _kubelet(part: Mapping[str, Any]) -> Iterator[Finding]:
             [on_host("systemctl start kubelet")],
         )
     elif state != "active":
-        said = f" Its last error: {masked(part['said'])}" if part["said"] else ""
+        said = f" Its last error: {Mask()(part['said'])}" if part["said"] else ""
         yield block(
             _KUBELET,
             f"kubelet.service keeps exiting (state: {state}).{said}",

@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 
 from ..._live.nodes import Node
 from ..._text.outside import word
-from ..commands import journal, playbook, restart
+from ..commands import journal, redeploy, restart
 from ..isolation import isolated, isolated_by_place
 from ..model import Finding, Unknown
 from . import control_plane, view
@@ -87,7 +87,7 @@ _REGISTER = Fix(
 _FINISH_UPGRADE = "Finish the upgrade with Kubespray's playbook upgrade_cluster."
 _RUN_AGAIN = Fix(
     "Deploy again, and check the output of Kubespray's role kubernetes/kubeadm for this host.",
-    [playbook("deploy")],
+    [redeploy()],
 )
 
 

@@ -55,5 +55,5 @@ def _silent(silent: list[Mapping[str, Any]]) -> Finding:
         f"This host uses images from {listed(registry['registry'] for registry in silent)}, which it cannot reach: "
         f"{each}. Running containers are not affected, but pods that need to pull an image cannot start.",
         "Start the registry, or allow traffic to it from this host. Alternatively, add a reachable mirror to "
-        "containerd_registries_mirrors and deploy again.",
+        "containerd_registries_mirrors and apply that change.",
     )

@@ -141,7 +141,7 @@ def of_run(
     with contextlib.suppress(StateError):
         record = deployed.STATE.read(options.inventory_dir)
     with contextlib.suppress(StoreError, OSError):
-        snapshot = store.latest(options.directory)
+        snapshot = store.latest(options.directory, record.ca if record else {})
     operations = operation.Record()
     with contextlib.suppress(StateError):
         operations = operation.read(options.inventory_dir)
@@ -249,7 +249,7 @@ def advice(diagnosis: Diagnosis, snapshot: Path | None) -> str:
         ),
         Action.RESTORE_DATA: (
             "If a data disk is unmounted, mount it. Otherwise restore the snapshot; all later changes are lost."
-            + ("" if diagnosis.blocks else " k8n.cluster.deploy creates a new, empty cluster instead."),
+            + ("" if diagnosis.blocks else " For a new, empty cluster instead, run k8n.cluster.reset first."),
             *restore,
         ),
         Action.SAVE_DATA: (

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host.etcd_disk import IN_USE
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
@@ -43,6 +44,9 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     """Report a slow etcd disk. `found` is the data from module_utils/_host/etcd_disk.py."""
     if not host.is_etcd_member:
         yield Skipped("etcd_disk_slow", "The host is not an etcd member.")
+        return
+    if found["reason"] == IN_USE:
+        yield Skipped("etcd_disk_slow", f"The disk was not measured: {IN_USE}.")
         return
     if found["p99_ms"] is None:
         yield Unknown(

@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     Problem,
@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 )
 
 from ..._kubespray import versions
-from ..._kubespray.settings import booleans, images, unloaded, unread
+from ..._kubespray.settings import booleans, images, overridden, unloaded, unread
 from ..._text.outside import printable
 from ..._text.words import some
 from ..isolation import isolated
@@ -27,6 +27,7 @@ from ..model import INVENTORY, Check, Finding, Judged, Stage, Unknown
 from ..reasons import NO_SETTINGS
 from . import end_of_life
 
+OVERRIDDEN = "variable_overridden"
 CHECKS: tuple[Check, ...] = (
     Check(
         "registry_invalid",
@@ -60,8 +61,16 @@ CHECKS: tuple[Check, ...] = (
         INVENTORY,
     ),
     Check(
+        OVERRIDDEN,
+        "the copy of Kubespray's sample overrides none of your settings",
+        "warn",
+        Stage.INVENTORY,
+        INVENTORY,
+        escalates=True,
+    ),
+    Check(
         "boolean_as_text",
-        "variables that Kubespray uses as conditions are not strings",
+        "Kubespray's boolean variables are not strings",
         "warn",
         Stage.INVENTORY,
         INVENTORY,
@@ -80,13 +89,15 @@ def judge(
     nobody_reads: Sequence[unread.Unread] | Unknown = (),
     as_text: Sequence[booleans.AsText] | Unknown = (),
     not_loaded: Callable[[], Sequence[unloaded.Unloaded]] = tuple,
+    outranked: Callable[[], Iterable[overridden.Overridden]] = tuple,
+    is_deployed: bool = False,
 ) -> Judged:
     """Evaluate the checks of this module.
 
     `wrong_urls` maps each download variable with an invalid URL to its value. `mirrors` describes a structural error in
     containerd_registries_mirrors. `nobody_reads` lists variables that have no effect, and `as_text` lists booleans
     written as strings; either is an Unknown if it could not be determined. `not_loaded` returns the variable files
-    that Ansible ignores.
+    that Ansible ignores, and `outranked` the settings that the sample overrides.
     """
     return Judged().add(
         CHECKS,
@@ -102,6 +113,7 @@ def judge(
                 else isolated("variable_unread", _unread, nobody_reads)
             ),
             *isolated("variable_unread", lambda: _files(not_loaded())),
+            *isolated(OVERRIDDEN, lambda: _overridden(outranked(), is_deployed)),
             *(
                 [as_text]
                 if isinstance(as_text, Unknown)
@@ -205,6 +217,19 @@ def _files(files: Sequence[unloaded.Unloaded]) -> Iterator[Problem]:
         )
 
 
+def _overridden(found: Iterable[overridden.Overridden], is_deployed: bool) -> Iterator[Problem]:
+    for each in found:
+        yield (warn if is_deployed else block)(
+            OVERRIDDEN,
+            printable(
+                f"{each.name} ({each.own}) has no effect: Kubespray's sample overrides it ({each.sample}).",
+                _LONGEST,
+            ),
+            "Delete the line that you do not want."
+            + (" Deleting the sample's line changes the cluster." if is_deployed else ""),
+        )
+
+
 def _boolean(each: booleans.AsText) -> Problem:
     meant = str(bool(each.meant)).lower()
     found = f"{each.name}{_where(each.places)} is the string {each.text!r}"
@@ -224,7 +249,9 @@ def _boolean(each: booleans.AsText) -> Problem:
     return warn(
         "boolean_as_text",
         f"{found}, and Kubespray uses it as a condition: any non-empty string counts as true, or fails the task on "
-        "ansible-core 2.19 and later.",
+        "ansible-core 2.19 and later."
+        if each.is_condition
+        else f"{found}, but Kubespray expects a boolean, and may write the string into a file as it is.",
         fix,
     )
 

@@ -26,7 +26,8 @@ from .. import processes, streams
 from . import keeper, lease
 
 BREAK = "k8n_break_lock"
-_INHERITED = "K8N_PARENT_LOCK"
+# The environment variable that tells a run that its parent holds the lock. The lock playbooks read it too.
+INHERITED = "K8N_PARENT_LOCK"
 
 
 @dataclasses.dataclass
@@ -66,12 +67,7 @@ def _load() -> _State:
 def shared() -> dict[str, str]:
     """Return the environment variables with which a child run shares this run's lock."""
     state = _load()
-    return {_INHERITED: state.id} if state.locked else {}
-
-
-def is_inherited() -> bool:
-    """Whether the parent run holds the lock."""
-    return bool(os.environ.get(_INHERITED))
+    return {INHERITED: state.id} if state.locked else {}
 
 
 def claim(name: str, host: lease.Host, broken: Collection[str]) -> None:

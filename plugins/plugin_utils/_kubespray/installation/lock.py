@@ -32,7 +32,7 @@ class LockedError(Exception):
 def take(home: Path, mark: str) -> None:
     """Lock the installations directory for the run identified by `mark`. Raises LockedError or OSError."""
     file = home / FILE
-    with _flocked(home):
+    with flocked(home):
         other = _read(file)
         if other != mark and folders.is_alive(other):
             process = other.partition(" ")[0]
@@ -49,7 +49,7 @@ def take(home: Path, mark: str) -> None:
 
 def free(home: Path, mark: str) -> None:
     """Release the lock if this run holds it. Raises OSError."""
-    with _flocked(home):
+    with flocked(home):
         if _read(home / FILE) == mark:
             (home / FILE).unlink()
 
@@ -63,7 +63,7 @@ def _read(file: Path) -> str:
 
 
 @contextlib.contextmanager
-def _flocked(home: Path) -> Iterator[None]:
+def flocked(home: Path) -> Iterator[None]:
     """Serialize access to the lock file with a flock on its directory, since the file itself comes and goes.
 
     NFS cannot flock a directory, so that error is ignored. On NFS, two runs can then both take the lock, but only if

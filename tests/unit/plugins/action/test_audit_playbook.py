@@ -142,15 +142,15 @@ def test_host_facts_cannot_turn_plan_into_apply(hostile: Site, playbook: str, sa
 
 def test_host_facts_cannot_change_the_inventory_directory(hostile: Site) -> None:
     """This matters because a reset writes a snapshot with all secrets there, and deletes state files there."""
-    asks = {"k8n.cluster.cluster_reset": {"settings": {"cluster_name": "prod"}}}
     tasks = [
         {"k8n.cluster.inventory_check": {}, "register": "checked"},
-        {**asks, "register": "reset"},
-        {"debug": {"msg": "In {{ checked.directory }} and {{ reset.directory }}, not {{ inventory_dir }}."}},
-    ]  # fmt: skip
+        {"k8n.cluster.cluster_reset": {}},
+        {"debug": {"msg": "In {{ checked.directory }}, not {{ inventory_dir }}."}},
+    ]
     hostile.write("where.yml", yaml.safe_dump([{"hosts": "a", "gather_facts": False, "tasks": tasks}]))  # fmt: skip
-    said = hostile.play("where.yml", "-e", "k8n_reset=prod")[1]
-    assert f"In {hostile.folder} and {hostile.folder}, not /evil." in said
+    said = hostile.play("where.yml", "-e", f"k8n_reset={hostile.folder.name}")[1]
+    assert f"RESET: the whole cluster {hostile.folder.name}." in said
+    assert f"In {hostile.folder}, not /evil." in said
 
 
 @pytest.mark.parametrize(

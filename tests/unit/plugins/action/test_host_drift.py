@@ -15,7 +15,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 
-DEPLOY = "ansible-playbook k8n.cluster.deploy -b"
+DEPLOY = "ansible-playbook k8n.cluster.deploy -b -e k8n_unprotected=true"
 
 
 def check_drift(folder: Path, pods: int, check: bool = False, **more: bool) -> dict[str, Any]:

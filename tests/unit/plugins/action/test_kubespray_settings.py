@@ -256,7 +256,9 @@ def test_unreadable_kubespray_file_is_reported_without_a_traceback(tmp_path: Pat
     assert found["settings"]["kube_version"] == "1.35.4"
     assert found["settings"]["passed"] == [
         "registry_invalid",
+        "kube_version_end_of_life",
         "download_url_invalid",
+        "variable_overridden",
         *(each.id for each in downloads.CHECKS + evaluate.CHECKS),
     ]
     reason = f"Kubespray's file {role / 'main.yml'} cannot be read: Input/output error."

@@ -199,7 +199,7 @@ def test_report_files_are_written_outside_a_cluster_directory_only_with_k8n_repo
     assert not (tmp_path / "there").exists()
     play("-e", f"k8n_report_dir={tmp_path}/there")
     assert sorted(path.name for path in (tmp_path / "there").iterdir()) == [
-        "preflight.html", "preflight.json", "preflight.junit.xml",
+        ".gitignore", "preflight.html", "preflight.json", "preflight.junit.xml",
     ]  # fmt: skip
 
 

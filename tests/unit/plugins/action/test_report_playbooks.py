@@ -121,6 +121,7 @@ def test_preflight_applies_k8n_checks_per_host_and_the_first_hosts_values_cluste
         "checksum_missing": "unknown",
         "image_reference_invalid": "unknown",
         "variable_unread": "unknown",
+        "variable_overridden": "unknown",
         "boolean_as_text": "unknown",
         "setting_invalid": "unknown",
         "api_endpoint_misconfigured": "unknown",

@@ -31,7 +31,7 @@ FAILING_SITE = """\
   tasks:
     - name: Say where
       ansible.builtin.debug:
-        msg: "{{ inventory_hostname }} {{ bin_dir }} {{ k8n_fetch_kubeconfig }}
+        msg: "{{ inventory_hostname }} {{ ip }} {{ k8n_fetch_kubeconfig }}
           {{ lookup('config', 'HOST_KEY_CHECKING') }} {{ lookup('config', 'DEFAULT_FORKS') }}"
     - name: End as it likes
       ansible.builtin.fail:
@@ -96,7 +96,7 @@ def test_up_runs_site_yml_in_the_new_cluster_directory_and_returns_its_exit_code
         f"Continuing with: ansible-playbook {directory}/site.yml -e k8n_nodes=10.1.1.2-3 -e k8n_known_hosts=keys "
         "-u admin -b -e" in done.stdout.replace("\\", "")
     )
-    assert "node-10-1-1-2: node-10-1-1-2 /usr/local/bin True True 2\n" in done.stdout
+    assert "node-10-1-1-2: node-10-1-1-2 10.1.1.2 True True 2\n" in done.stdout
     assert "with its own status" in done.stdout
     assert "\nnode-10-1-1-2  10.1.1.2  control plane, etcd, worker\n" in done.stdout
     # The suggested resume command must be the `up` command that the user typed, which works from the current directory.
@@ -128,14 +128,11 @@ def test_k8n_nodes_that_omits_an_existing_host_is_refused(tmp_path: Path) -> Non
     )
     done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2")
     assert "k8n_nodes omits hosts that are in cluster.k8n.yml: node-10-1-1-3." in (done.stdout)
-    assert (
-        "For another cluster, set a different k8n_dir. If this cluster was never deployed,"
-        in done.stdout
-    )
+    assert "For another cluster, set a different k8n_dir." in done.stdout
     assert "with its own status" not in done.stdout
     # Inside the cluster directory, up uses the existing inventory.
     done = up(directory)
-    assert "node-10-1-1-3: node-10-1-1-3 /usr/local/bin True True 2\n" in done.stdout
+    assert "node-10-1-1-3: node-10-1-1-3 10.1.1.3 True True 2\n" in done.stdout
 
 
 def test_k8n_nodes_with_a_host_that_the_existing_inventory_lacks_is_refused(tmp_path: Path) -> None:
@@ -151,7 +148,7 @@ def test_k8n_nodes_with_a_host_that_the_existing_inventory_lacks_is_refused(tmp_
     # With init_overwrite, the same command succeeds and rewrites the inventory. The waiver allows its two etcd members.
     even = ("-e", '{"k8n_waivers": ["even_etcd"], "k8n_etcd": 2}')
     done = up(tmp_path, *given, "-e", "init_overwrite=cluster.k8n.yml", *even)
-    assert "node-10-1-1-3: node-10-1-1-3 /usr/local/bin True True 2\n" in done.stdout
+    assert "node-10-1-1-3: node-10-1-1-3 10.1.1.3 True True 2\n" in done.stdout
 
 
 WRAPPER = """\
@@ -167,7 +164,7 @@ WRAPPER = """\
 SITE = """\
 - hosts: all
   gather_facts: false
-  tasks: [{debug: {msg: "<site {{ note }} {{ k8n_fetch_kubeconfig }} {{ bin_dir }}>"}}]
+  tasks: [{debug: {msg: "<site {{ note }} {{ k8n_fetch_kubeconfig }} {{ ip }}>"}}]
 """
 
 
@@ -183,7 +180,7 @@ def test_imported_up_runs_between_the_surrounding_plays_with_the_vars_of_import_
     done = isolated_ansible.ansible(tmp_path, "playbook", "-i", "balancer,", "wrapper.yml")
     assert done.returncode == 2
     assert re.findall(r"<((?:on|site|off)[^{>]*)>", done.stdout) == [
-        "on", "site node-10-1-1-2 False /usr/local/bin", "off 0"
+        "on", "site node-10-1-1-2 False 10.1.1.2", "off 0"
     ], done.stdout  # fmt: skip
     assert after_the_recap(done.stdout) == ""
 
@@ -229,64 +226,10 @@ def test_up_stops_before_installing_and_suggests_dash_k_if_ssh_needs_a_password(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("extra", "options", "is_written"),
-    [
-        ("", (), True),
-        ("k8n-has-kubelet", (), False),
-        ("", ("-e", "{upstream_dns_servers: []}"), False),
-    ],
-)
-def test_upstream_dns_servers_is_written_only_for_a_new_cluster_that_does_not_set_it(
-    tmp_path, monkeypatch, extra, options, is_written
-):
-    output = with_mock_ssh(
-        tmp_path, monkeypatch, f"echo {extra}; echo nameserver 192.0.2.53", *options
-    )
+def test_up_tests_the_login_before_it_installs_kubespray(tmp_path, monkeypatch):
+    output = with_mock_ssh(tmp_path, monkeypatch, "echo Linux")
     assert "k8n.cluster.controller :" in output.partition("login works on 2 hosts")[2], output
-    written = [
-        yaml.safe_load(path.read_text()) for path in tmp_path.glob("cluster/group_vars/all/*dns*")
-    ]
     assert "To retry" in after_the_recap(output)
-    assert written == [{"upstream_dns_servers": ["192.0.2.53"]}] * is_written
-
-
-@pytest.mark.slow
-def test_proxy_mode_follows_the_settings_until_a_host_has_a_kubelet(tmp_path, monkeypatch):
-    path = tmp_path / "cluster/group_vars/all/00-kube-proxy.yml"
-    mine = tmp_path / "cluster/group_vars/k8s_cluster/z-mine.yml"
-    mine.parent.mkdir(parents=True)
-
-    def run(settings, extra=""):
-        mine.write_text(settings)
-        script = f"echo {extra}; echo Linux 6.8.0; echo nftables v1.0.9"
-        output = with_mock_ssh(tmp_path, monkeypatch, script)
-        assert "login works on 2 hosts" in output, output
-        return output
-
-    flannel = "{kube_version: 1.36.4, kube_network_plugin: \"{{ 'flannel' }}\"}"
-    assert "kube-proxy will use nftables mode" in run(flannel)
-    ipvs_only = 'kube_proxy_scheduler: "{{ undefined_here }}"'
-    assert "kube-proxy" not in run(ipvs_only, "k8n-has-kubelet")
-    assert yaml.safe_load(path.read_text()) == {"kube_proxy_mode": "nftables"}
-    assert "kube_proxy_scheduler is a setting of ipvs mode" in run(ipvs_only)
-    assert not path.exists()
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("version", "mode"), [("", "nftables"), ("2.32.0", "nftables"), ("2.31.0", "iptables")]
-)
-def test_first_run_chooses_the_proxy_mode_for_the_default_release_or_a_directory(
-    tmp_path, monkeypatch, version, mode
-):
-    for name, text in {**KUBESPRAY, "galaxy.yml": f"version: {version}"}.items():
-        (tmp_path / "checkout" / name).parent.mkdir(parents=True, exist_ok=True)
-        (tmp_path / "checkout" / name).write_text(text)
-    # The missing wheelhouse stops the installation before it starts.
-    given = f"kube_network_plugin=flannel controller_wheelhouse=none kubespray_version={version and './checkout'}"
-    script = "echo Linux 6.8.0; echo nftables v1.0.9"
-    assert f"will use {mode} mode" in with_mock_ssh(tmp_path, monkeypatch, script, "-e", given)
 
 
 def after_the_recap(output):
@@ -348,7 +291,7 @@ def encrypted(text: str) -> str:
 def test_up_reads_vaulted_variables_and_stores_allow_even_etcd(tmp_path: Path) -> None:
     directory = tmp_path / "cluster"
     kubespray_inside(directory)
-    (directory / "site.yml").write_text(FAILING_SITE)
+    (directory / "site.yml").write_text(FAILING_SITE.replace("{{ ip }}", "{{ bin_dir[6:] }}"))
     (tmp_path / "password").write_text("secret")
     (tmp_path / "keys").write_text(f"[10.1.1.2]:2222,[10.1.1.3]:2222 ssh-ed25519 {KEY}\n")
     variables = directory / "group_vars" / "all"
@@ -361,7 +304,7 @@ def test_up_reads_vaulted_variables_and_stores_allow_even_etcd(tmp_path: Path) -
     given = "k8n_nodes=10.1.1.2-3 k8n_known_hosts=keys k8n_etcd=2 allow_even_etcd=true"
     done = up(tmp_path, "-e", given, "--vault-id", "prod@password")
     assert "node-10-1-1-3  [10.1.1.3]:2222  etcd" in done.stdout
-    assert "node-10-1-1-2 /from/vault " in done.stdout
+    assert "node-10-1-1-2 vault " in done.stdout
     assert yaml.safe_load((directory / "cluster.k8n.yml").read_text())["allow_even_etcd"] is True
 
 

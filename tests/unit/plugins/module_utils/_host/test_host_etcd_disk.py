@@ -140,3 +140,11 @@ def test_full_disk_is_not_measured(tmp_path, monkeypatch):
 
     found = etcd_disk.collect({"etcd_member": True, "directories": {"etcd": str(tmp_path)}})
     assert found["reason"] == f"{tmp_path} has too little free disk space"
+
+
+def test_nothing_is_written_to_the_disk_of_an_existing_etcd_member(tmp_path):
+    (tmp_path / "member" / "wal").mkdir(parents=True)
+    before = tmp_path.stat().st_mtime_ns
+    found = etcd_disk.collect({"etcd_member": True, "directories": {"etcd": str(tmp_path)}})
+    assert found == {**NOTHING, "reason": etcd_disk.IN_USE}
+    assert tmp_path.stat().st_mtime_ns == before

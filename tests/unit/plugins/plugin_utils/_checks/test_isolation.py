@@ -44,6 +44,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings impor
     wanted,
     wrong,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import (
+    versions as kubespray_versions,
+)
 
 HOST = Host("n1", frozenset({"kube_control_plane"}), thresholds=THRESHOLDS)
 
@@ -196,6 +199,8 @@ def test_crash_while_locating_kubespray_blocks_and_no_control_node_check_passes(
 
 def test_crash_in_one_inventory_settings_check_does_not_stop_the_others(monkeypatch):
     monkeypatch.setattr(wrong, "_kubernetes", crash)
-    judged = wrong.judge([], {"github_url": "x"}, None)
+    judged = wrong.judge(
+        [], {"github_url": "x"}, kubespray_versions.read("2.32.0", "", lambda _name: None)
+    )
     assert [each["id"] for each in judged.problems] == ["download_url_invalid", "check_crashed"]
     assert "registry_invalid" in judged.passed

@@ -123,11 +123,11 @@ def test_ssh_keyscan_runs_on_the_jump_host_for_hosts_behind_it(path):
 
     found = find(path, [behind], True, None, network)
     assert found.content.endswith(line("[10.1.1.1]:2222", ED1))
-    assert asked == [
-        [
-            "ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "--", "ssh://admin@198.51.100.7:22",
-            "ssh-keyscan -T 10 -p 2222 -t ed25519,ecdsa,rsa -- 10.1.1.1",
-        ]
+    (argv,) = asked
+    assert argv.pop(8).startswith("UserKnownHostsFile=")
+    assert argv == [
+        "ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "StrictHostKeyChecking=yes", "-o", "--",
+        "ssh://admin@198.51.100.7:22", "ssh-keyscan -T 10 -p 2222 -t ed25519,ecdsa,rsa -- 10.1.1.1",
     ]  # fmt: skip
 
 

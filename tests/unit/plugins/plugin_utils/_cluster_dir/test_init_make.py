@@ -13,10 +13,12 @@ from pathlib import Path
 from types import MappingProxyType
 
 import pytest
+import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     make,
     record,
     report,
+    sample,
     write,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.mistakes import InitError
@@ -27,6 +29,7 @@ FILES = MappingProxyType(
 )
 ALL = "group_vars/all/all.yml"
 ADDONS = "group_vars/k8s_cluster/addons.yml"
+HEADER = b"---\n" + sample._HEADER
 STAMP = "2026-11-24@07:00:00"
 
 
@@ -59,8 +62,8 @@ def test_new_cluster_directory_gets_config_inventory_group_vars_and_known_hosts(
     assert json.loads(files.pop(".k8n/init.json"))["kubespray"] == "2.31.0"
     assert files == {
         **FILES,
-        ALL: b"bin_dir: /usr/local/bin\n# shown_only: 1\n",
-        ADDONS: b"helm_enabled: false\n",
+        ALL: HEADER + b"# bin_dir: /usr/local/bin\n# shown_only: 1\n",
+        ADDONS: HEADER + b"# helm_enabled: false\n",
         "known_hosts": b"# keys\n",
     }
 
@@ -101,7 +104,7 @@ def test_unedited_file_is_updated_and_keeps_its_mode(prod, kubespray):
         ALL: "updated",
         ADDONS: "same",
     }
-    assert (prod / ALL).read_text() == "bin_dir: /opt\n"
+    assert (prod / ALL).read_bytes() == HEADER + b"# bin_dir: /opt\n"
     assert stat.S_IMODE((prod / ALL).stat().st_mode) == 0o640
 
 
@@ -126,7 +129,7 @@ def test_file_edited_by_the_user_is_reported_and_not_overwritten(prod, kubespray
         "\n"
         "FILE                               WHAT\n"
         "ansible.cfg                        yours: you changed it\n"
-        "group_vars/all/all.yml             yours: you changed it; Kubespray 2.31.0's differs (+1 -1 lines)\n"
+        "group_vars/all/all.yml             yours: you changed it; Kubespray 2.31.0's differs (+3 -1 lines)\n"
         "group_vars/k8s_cluster/addons.yml  yours: you deleted it\n"
         "\n"
         "Your edited files were kept. --check --diff shows the version that init would write;\n"
@@ -134,10 +137,12 @@ def test_file_edited_by_the_user_is_reported_and_not_overwritten(prod, kubespray
         "writes that version and backs up yours as FILE.DATE~."
     )
     difference = [step for step in made.steps if step.news]
-    assert report.difference(difference[0]) == (
+    shown = report.difference(difference[0])
+    assert shown.startswith(
         "--- group_vars/all/all.yml (yours)\n+++ group_vars/all/all.yml (init's)\n"
-        "@@ -1 +1 @@\n-bin_dir: /mine\n+bin_dir: /opt"
+        "@@ -1 +1,3 @@\n-bin_dir: /mine\n"
     )
+    assert shown.endswith("\n+# bin_dir: /opt")
 
     # A second init reports the same differences from the user's files, and still changes nothing.
     again, kinds_again, _backups = init(prod, new)
@@ -154,7 +159,7 @@ def test_overwrite_backs_up_the_users_file(prod, kubespray):
     assert (kinds[ALL], kinds[ADDONS]) == ("replaced", "replaced")
     assert backups == [f"{ALL}.{STAMP}~"]
     assert (prod / f"{ALL}.{STAMP}~").read_text() == "bin_dir: /mine\n"
-    assert (prod / ALL).read_text().startswith("bin_dir: /usr/local/bin")
+    assert "# bin_dir: /usr/local/bin" in (prod / ALL).read_text()
     assert (prod / ADDONS).exists()
     assert set(init(prod, kubespray())[1].values()) == {"same"}
 
@@ -219,7 +224,7 @@ def test_files_under_a_symlinked_directory_are_never_overwritten(prod, kubespray
     (prod / "group_vars").symlink_to(shared)
     new = kubespray("2.31.0", {f"inventory/sample/{ALL}": "bin_dir: /opt\n"})
     assert init(prod, new)[1][ALL] == "yours"
-    assert (shared / "all" / "all.yml").read_text().startswith("bin_dir: /usr/local/bin")
+    assert "# bin_dir: /usr/local/bin" in (shared / "all" / "all.yml").read_text()
     with pytest.raises(InitError) as raised:
         init(prod, new, overwrite=[ALL])
     assert raised.value.mistakes == (
@@ -276,8 +281,8 @@ def test_write_error_leaves_no_partially_created_cluster_directory(prod, kubespr
     with pytest.raises(InitError) as raised:
         init(prod / "deeper", kubespray())
     assert raised.value.mistakes == (
-        f"{prod}/deeper/ansible.cfg: No space left on device. Nothing was changed; fix the error and "
-        "run the command again.",
+        f"{prod}/deeper/.k8n/init-unfinished.json: No space left on device. Nothing was changed; fix the error "
+        "and run the command again.",
     )
     assert not prod.exists()
 
@@ -337,3 +342,47 @@ def test_symlinked_known_hosts_stays_a_symlink(prod, kubespray, tmp_path):
     init(prod, kubespray(), known_hosts=b"# keys\nhost ssh-ed25519 AAAA\n")
     assert (prod / "known_hosts").is_symlink()
     assert shared.read_bytes() == b"# keys\nhost ssh-ed25519 AAAA\n"
+
+
+def test_copied_sample_sets_no_variable(prod, kubespray):
+    source = kubespray()
+    (source / "inventory/sample" / ALL).write_text("---\na:\n  - b\n\n  # c\nd: |\n  e\n")
+    init(prod, source)
+    assert [yaml.safe_load(path.read_text()) for path in prod.glob("group_vars/*/*")] == [
+        None,
+        None,
+    ]
+
+
+@pytest.mark.parametrize("is_deployed", [True, False])
+def test_sample_that_is_in_effect_stays_so_only_for_a_deployed_cluster(
+    prod, kubespray, monkeypatch, is_deployed
+):
+    source = kubespray()
+    with monkeypatch.context() as patched:
+        patched.setattr(make, "adapted", lambda files, _directory: files)
+        init(prod, source)
+    if is_deployed:
+        (prod / ".k8n/deployed.json").touch()
+    assert init(prod, source)[0].changed is not is_deployed
+    assert bool(yaml.safe_load((prod / ALL).read_text())) is is_deployed
+
+
+@pytest.mark.parametrize("written", range(2, 7))
+def test_next_run_completes_the_writes_of_a_killed_one(prod, kubespray, monkeypatch, written):
+    source, real, count = kubespray(), private_file.write, iter(range(99))
+    made = make.prepare(prod, source, FILES, b"", ())
+
+    def killed(*arguments):
+        if next(count) == written:
+            raise SystemExit
+        real(*arguments)
+
+    with monkeypatch.context() as patched:
+        patched.setattr(private_file, "write", killed)
+        patched.setattr(write._Changes, "undo", lambda _self: None)
+        with pytest.raises(SystemExit):
+            write.apply(prod, [], made.steps, made.more, STAMP)
+    write.finish(prod)
+    assert not make.prepare(prod, source, FILES, b"", ()).changed
+    assert not (prod / ".k8n/init-unfinished.json").exists()

@@ -149,10 +149,8 @@ def test_inventory_host_omitted_from_a_new_k8n_nodes_list_is_reported() -> None:
 
     assert nodes.dropped(some(1, 2, 3), some(3, 1, 2, 4)) == ""
     assert nodes.dropped(some(1, 2, 3), some(1, 3)) == (
-        "k8n_nodes omits hosts that are in cluster.k8n.yml: n2. Kubespray does not remove a node that is "
-        "only deleted from the inventory. If a host is still in the cluster, list it again and remove its node first.\n"
-        "In the cluster directory, run on the control node:\n"
-        "  ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=remove_node -e node=n2"
+        "k8n_nodes omits hosts that are in cluster.k8n.yml: n2. For another cluster, set a different k8n_dir. To "
+        "remove them from this one, add -e init_overwrite=cluster.k8n.yml; if it is deployed, then plan and apply."
     )
     many = nodes.dropped(some(*range(1, 9)), some(1))
     assert "cluster.k8n.yml: n2, n3, n4, n5, n6 and 2 more." in many

@@ -61,14 +61,16 @@ def changed(place: str, value: Any) -> str:
 
 def refusal(text: str | bytes) -> list[str]:
     with pytest.raises(KubeconfigError) as raised:
-        rebuild(encoded(text), "192.0.2.2")
+        rebuild(encoded(text), "prod", "192.0.2.2")
     return raised.value.mistakes
 
 
 def test_standard_admin_conf_is_accepted_and_its_server_address_is_replaced() -> None:
-    text = rebuild(encoded(ADMIN_CONF), "192.0.2.2")
+    text = rebuild(encoded(ADMIN_CONF), "prod", "192.0.2.2")
 
-    wanted = yaml.safe_load(ADMIN_CONF.replace("127.0.0.1", "192.0.2.2"))
+    named = ADMIN_CONF.replace("kubernetes-admin@", "").replace("cluster.local", "prod")
+    named = named.replace("kubernetes-admin", "prod-admin")
+    wanted = yaml.safe_load(named.replace("127.0.0.1", "192.0.2.2"))
     del wanted["preferences"]
     assert yaml.safe_load(text) == wanted
     assert "server: https://192.0.2.2:6443\n" in text
@@ -91,7 +93,7 @@ def test_standard_admin_conf_is_accepted_and_its_server_address_is_replaced() ->
 def test_server_address_comes_from_the_inventory(server: str, address: str, written: str) -> None:
     content = encoded(ADMIN_CONF.replace("https://127.0.0.1:6443", server))
 
-    text = rebuild(content, address, {"lb-apiserver.kubernetes.local", "2001:db8::9"})
+    text = rebuild(content, "prod", address, {"lb-apiserver.kubernetes.local", "2001:db8::9"})
 
     assert yaml.safe_load(text)["clusters"][0]["cluster"]["server"] == written
 
@@ -104,15 +106,15 @@ def test_each_api_server_gets_a_context_with_its_inventory_address() -> None:
         "c": {"ip": "{{ ansible_eth1.ipv4.address }}", "ansible_host": "c.example"},
     }
 
-    plain = yaml.safe_load(rebuild(content, "192.0.2.2", {"lb.example"}))
-    made = yaml.safe_load(rebuild(content, "192.0.2.2", {"lb.example"}, control_plane))
+    plain = yaml.safe_load(rebuild(content, "prod", "192.0.2.2", {"lb.example"}))
+    made = yaml.safe_load(rebuild(content, "prod", "192.0.2.2", {"lb.example"}, control_plane))
 
     assert {**made, "clusters": made["clusters"][:1], "contexts": made["contexts"][:1]} == plain
     clusters = {each["name"]: each["cluster"] for each in made["clusters"]}
     assert {
         each["name"]: clusters[each["context"]["cluster"]] for each in made["contexts"][1:]
     } == {
-        f"kubernetes-admin@cluster.local-{host}": {
+        f"prod-{host}": {
             "server": f"https://{address}",
             "certificate-authority-data": "Y2E=",
             "tls-server-name": "kubernetes",
@@ -121,7 +123,7 @@ def test_each_api_server_gets_a_context_with_its_inventory_address() -> None:
             "abc", ("198.51.100.2:6443", "[2001:db8::3]:8443", "c.example:6443")
         )
     }
-    assert {each["context"]["user"] for each in made["contexts"]} == {"kubernetes-admin"}
+    assert {each["context"]["user"] for each in made["contexts"]} == {"prod-admin"}
 
 
 EXEC = {"apiVersion": "client.authentication.k8s.io/v1", "command": "sh", "args": ["-c", "id"]}
@@ -219,7 +221,7 @@ def test_malformed_or_oversized_kubeconfig_is_rejected(text: str | bytes, mistak
 
 def test_invalid_base64_content_is_rejected() -> None:
     with pytest.raises(KubeconfigError, match=r"^it is not YAML$"):
-        rebuild("None", "192.0.2.2")
+        rebuild("None", "prod", "192.0.2.2")
 
 
 def test_all_errors_are_reported_together() -> None:

@@ -235,7 +235,7 @@ def test_report_files_are_private_and_replace_the_old_ones(tmp_path: Path) -> No
     }
     assert stat.S_IMODE(folder.stat().st_mode) == 0o700
     files.write(model.build({"b": probed()}, {}), folder)
-    assert sorted(path.name for path in folder.iterdir()) == sorted(
+    assert sorted(path.name for path in folder.glob("[!.]*")) == sorted(
         Path(path).name for path in written.values()
     )
     for path in map(Path, written.values()):

@@ -177,7 +177,7 @@ def test_etcd_host_without_etcd_installed_blocks(cluster):
             "certificate in it.",
             Fix(
                 "Deploy again on all hosts, and check the output of Kubespray's role etcd for this host.",
-                [on_control_node("ansible-playbook k8n.cluster.deploy -b")],
+                [on_control_node("ansible-playbook k8n.cluster.deploy -b -e k8n_unprotected=true")],
             ),
         ),
     )
@@ -339,7 +339,7 @@ def test_differing_raft_terms_warn(cluster):
 
 NO_SPACE = Fix(
     "Compact and defragment the database, then disarm the alarm. If the alarm returns, raise "
-    "etcd_quota_backend_bytes and deploy again.",
+    "etcd_quota_backend_bytes and apply that change.",
     [
         on_host(
             'etcdctl.sh compact $(etcdctl.sh endpoint status -w json | grep -oE "revision.:[0-9]+" | head -1 | cut '

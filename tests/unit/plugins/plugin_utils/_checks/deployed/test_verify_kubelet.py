@@ -299,7 +299,7 @@ def test_unreachable_registry_warns(cluster):
         "This host uses images from r:5000, which it cannot reach: http://r:5000/v2/ (Connection refused). Running "
         "containers are not affected, but pods that need to pull an image cannot start.",
         "Start the registry, or allow traffic to it from this host. Alternatively, add a reachable mirror to "
-        "containerd_registries_mirrors and deploy again.",
+        "containerd_registries_mirrors and apply that change.",
     )
     skipped = Skipped(
         "image_registry_silent",

@@ -34,7 +34,7 @@ from healthy_cluster import TAINT, lose, node
 
 RUN_AGAIN = Fix(
     "Deploy again, and check the output of Kubespray's role kubernetes/kubeadm for this host.",
-    [on_control_node("ansible-playbook k8n.cluster.deploy -b")],
+    [on_control_node("ansible-playbook k8n.cluster.deploy -b -e k8n_unprotected=true")],
 )
 
 
@@ -71,7 +71,11 @@ def test_control_plane_host_without_kubernetes_blocks(cluster):
                 "/usr/local/bin/kubectl and no /etc/kubernetes/admin.conf.",
                 Fix(
                     "Deploy again, and check the output of Kubespray's play 'Install the control plane' for this host.",
-                    [on_control_node("ansible-playbook k8n.cluster.deploy -b")],
+                    [
+                        on_control_node(
+                            "ansible-playbook k8n.cluster.deploy -b -e k8n_unprotected=true"
+                        )
+                    ],
                 ),
             ),
         ),

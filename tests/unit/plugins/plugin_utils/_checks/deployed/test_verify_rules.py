@@ -196,7 +196,7 @@ def test_missing_coredns_pods_or_deployment_are_reported(cluster):
         "There is no CoreDNS pod in kube-system, and no CoreDNS Deployment: pods cannot resolve names.",
         Fix(
             "Deploy again: Kubespray recreates CoreDNS.",
-            [on_control_node("ansible-playbook k8n.cluster.deploy -b")],
+            [on_control_node("ansible-playbook k8n.cluster.deploy -b -e k8n_unprotected=true")],
         ),
     )
     # If pods are given no cluster DNS server, CoreDNS is not required.

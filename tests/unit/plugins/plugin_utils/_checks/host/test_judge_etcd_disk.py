@@ -85,3 +85,8 @@ def test_etcd_disk_check_is_unknown_if_unmeasured_and_skipped_on_hosts_without_e
     assert list(
         etcd_disk.judge(FOUND, Host("n1", frozenset({"kube_node"}), thresholds=THRESHOLDS))
     ) == [Skipped("etcd_disk_slow", "The host is not an etcd member.")]
+
+
+def test_disk_of_an_existing_member_is_skipped():
+    [found] = judged(p99_ms=None, reason=etcd_disk.IN_USE)
+    assert isinstance(found, Skipped)

@@ -325,7 +325,8 @@ def test_etcd_only_host_needs_no_pod_rules():
     assert lines(*judged(node(["etcd"]), iptables=ufw())) == [
         "ufw allow proto tcp to any port 2380"
     ]
-    assert rules(node(["etcd"]), [], []) == {
+    assert rules(node(["etcd"]), [], [], [("n1", {"ip": "10.1.2.3"})]) == {
+        "sources": ["10.1.2.0/24"],
         "ports": ["2380/tcp"],
         "pod_subnets": [],
         "ipip": False,
@@ -373,6 +374,7 @@ def test_firewall_rules_of_the_prepare_playbook_include_node_ports_and_pod_subne
         variables={"ip": "10.1.1.1", "kube_apiserver_node_port_range": "20000-21000"}, **DUAL
     )
     assert rules(host, ["10.1.0.0/16"], ["443/tcp"]) == {
+        "sources": ["10.1.0.0/16"],
         "ports": ["6443/tcp", "10250/tcp", "4789/udp", "20000-21000/tcp", "20000-21000/udp"],
         "pod_subnets": [PODS, PODS6],
         "ipip": False,
@@ -394,3 +396,14 @@ def test_invalid_ports_sources_or_pod_subnets_for_the_prepare_playbook_firewall_
 ):
     with pytest.raises(FirewallError, match=error):
         rules(host, sources, ports)
+
+
+def test_cluster_ports_are_open_only_to_the_networks_of_the_nodes():
+    peers = [
+        ("a", {"ip": "10.1.2.3", "ansible_host": "203.0.113.9"}),
+        ("b", {"ansible_host": "10.7.0.1"}),
+        ("10.1.2.4", {}),
+    ]
+    assert rules(node(["etcd"]), [], [], peers)["sources"] == ["10.1.2.0/24", "10.7.0.0/24"]
+    with pytest.raises(FirewallError, match="does not have the addresses of c"):
+        rules(node(["etcd"]), [], [], [*peers, ("c", {"ansible_host": "c.example"})])

@@ -41,6 +41,7 @@ def test_version_is_reported_after_its_last_day(judge, today, version, when):
 
 def test_suggested_version_passes(judge):
     (problem,) = judge("2027-03-01", "1.35.4").problems
+    assert (problem["id"], problem["severity"]) == ("kube_version_end_of_life", "warn")
     assert "set kube_version: 1.36.5." in str(fix_of(problem))
     assert end_of_life.CHECK.id in judge("2027-03-01", "1.36.5").passed
 

@@ -25,12 +25,12 @@ from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import ROOT, needs_kubespray
 
 
-def find(folder: Path, line: str, given: dict[str, Any], strict: bool = False) -> list[AsText]:
+def find(folder: Path, line: str, given: dict[str, Any]) -> list[AsText]:
     """Run booleans.find against a fake Kubespray whose task file contains `line`."""
     role = folder / "kubespray" / "roles" / "a" / "tasks"
     role.mkdir(parents=True, exist_ok=True)
     (role / "main.yml").write_text(f"---\n{line}\n")
-    return booleans.find(given, folder / "kubespray", folder, strict=strict)
+    return booleans.find(given, folder / "kubespray", folder)
 
 
 @pytest.mark.parametrize(
@@ -64,23 +64,14 @@ def test_boolean_given_as_a_string_is_reported_only_if_used_as_a_bare_condition(
 
 
 @pytest.mark.parametrize(
-    ("value", "lenient", "strict"),
-    [
-        ("False", True, True),
-        ("no", True, True),
-        ("true", False, True),
-        ("yes", False, True),
-        (False, False, False),
-        (True, False, False),
-        ("{{ other }}", False, False),
-        ("", False, False),
-    ],
-)
-def test_string_true_is_reported_only_if_ansible_requires_boolean_conditionals(
-    tmp_path: Path, value: object, lenient: bool, strict: bool
-) -> None:
-    found = [bool(find(tmp_path, "when: drain", {"drain": value}, each)) for each in (False, True)]
-    assert found == [lenient, strict]
+    ("value", "meant"),
+    [("False", [False]), ("off", [False]), ("0", [False]), ("", [False]), ("true", [True]), ("flase", [None]),
+     ("true;", [None]), (False, []), (True, []), ("{{ other }}", [])],
+)  # fmt: skip
+def test_any_string_in_a_boolean_variable_is_reported(tmp_path, value, meant):
+    found = find(tmp_path, "drain: true\nx: {{ drain | bool }}", {"drain": value})
+    assert [each.meant for each in found] == meant
+    assert not any(each.is_condition for each in found)
 
 
 @pytest.mark.parametrize("name", ["ignore_assert_errors", "ansible_become"])
@@ -173,7 +164,7 @@ def test_misspelled_boolean_blocks_but_a_keyword_of_kubespray_does_not(tmp_path)
         "cilium_kube_proxy_replacement": "strict",
         "kube_network_plugin": "flannel",
     }
-    misspelled, off = booleans.find(given, ROOT, tmp_path, strict=True)
+    misspelled, off = booleans.find(given, ROOT, tmp_path)
     assert off == AsText("kubernetes_audit", "off", False, ())
     problem = wrong._boolean(misspelled)
     assert problem["severity"] == "block"

@@ -1,0 +1,113 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The settings that every first installation chooses from the blank hosts, and the files that record them."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from .._ansible.refused import RefusedError
+from . import proxy_mode, upstream_dns
+
+# Returns a host's variable, or None if the user has not set it.
+Reader = Callable[[str], object]
+_SERVERS = "upstream_dns_servers"
+_NO_HOST_CHANGED = "No host was changed."
+
+
+class Blank(NamedTuple):
+    """A host with the output of the command in __internal/choices.yml."""
+
+    name: str
+    output: str
+    is_node: bool
+    get: Reader
+
+
+class Choice(NamedTuple):
+    """A variable and its value, the file that records it with its content, and a sentence for the user."""
+
+    name: str
+    value: object
+    file: Path
+    text: str
+    sentence: str
+
+
+def make(hosts: Sequence[Blank], kubernetes: str) -> tuple[list[Choice], str]:
+    """Return the choices that the variables leave open, and the reason if one of them cannot be made.
+
+    The files of an earlier run are variables too, so a retry chooses nothing.
+    """
+    if any("k8n-has-kubelet" in host.output for host in hosts):
+        return [], ""
+    mode = _proxy_mode(hosts, kubernetes)
+    if any(_configures_dns(host.get) for host in hosts):
+        return mode, ""
+    own = [str(hosts[0].get(name) or "") for name in ("nodelocaldns_ip", "kube_service_addresses")]
+    if not (servers := upstream_dns.shared([host.output for host in hosts], own)):
+        return mode, (
+            "The hosts have no DNS server in common, so a restarted DNS pod would forward to itself. In group_vars, "
+            f"set {_SERVERS} to servers that all hosts reach, or to [] if there are none. {_NO_HOST_CHANGED}"
+        )
+    sentence = f"The cluster's DNS will forward to {', '.join(servers)}"
+    dns = Choice(_SERVERS, servers, upstream_dns.FILE, upstream_dns.text(servers), sentence)
+    return [dns, *mode], ""
+
+
+def _configures_dns(get: Reader) -> bool:
+    return (
+        any(get(name) is not None for name in (_SERVERS, "nameservers", "kube_resolv_conf"))
+        or boolean(get("disable_host_nameservers") or False, strict=False)
+        or not str(get("dns_mode") or "coredns").startswith("coredns")
+        or get("resolvconf_mode") not in (None, "host_resolvconf")
+    )
+
+
+def _proxy_mode(hosts: Sequence[Blank], kubernetes: str) -> list[Choice]:
+    def variables(get: Reader) -> Mapping[str, str]:
+        return {name: str(get(name)) for name in proxy_mode.VARIABLES if get(name) is not None}
+
+    found = proxy_mode.choose(
+        [proxy_mode.Host(*host[:3], variables(host.get)) for host in hosts], kubernetes
+    )
+    sentence = f"kube-proxy will use {found.mode} mode, because {found.reason}"
+    choice = Choice(proxy_mode.MODE, found.mode, proxy_mode.FILE, found.text(), sentence)
+    return [choice] if found.mode else []
+
+
+def require_writable(directory: Path | None, chosen: Sequence[Choice]) -> None:
+    """Raise RefusedError with the lines to add, unless the files of all choices can be created in `directory`."""
+    if why := next(filter(None, (_obstacle(directory, each.file) for each in chosen)), ""):
+        lines = [each.text.splitlines()[-1] for each in chosen]
+        raise RefusedError(
+            "\n".join(["A new cluster needs these variables for all its hosts:", *lines]),
+            f"Cannot record the variables above: {why}. Add them yourself, then run the same command again. "
+            f"{_NO_HOST_CHANGED}",
+        )
+
+
+def _obstacle(directory: Path | None, file: Path) -> str:
+    if directory is None:
+        return "the inventory is not a file"
+    path = directory / file
+    if path.resolve() != directory.resolve() / file:
+        return f"{path.parent} is behind a symbolic link, so other clusters may share it"
+    if path.exists():
+        return f"{path} exists, but does not set its variable"
+    if not path.parent.is_dir():
+        single = (path.parent.with_suffix(each) for each in ("", ".yml", ".yaml", ".json"))
+        if hidden := next(filter(Path.exists, single), None):
+            return f"a directory {path.parent} would hide {hidden}"
+    above = next(filter(Path.exists, path.parents))
+    return "" if os.access(above, os.W_OK) else f"{above} is not writable"
