@@ -29,13 +29,13 @@ LAB = [sys.executable, str(ROOT / "tests" / "lab" / "lab.py")]
 # The directory of the callback plugin that records task results. tests/integration/test_gates.py uses it too.
 RECORDER = ROOT / "tests" / "integration" / "gates"
 DEPLOY = ("ansible-playbook", "site.yml", "-b")
+# With these arguments, DEPLOY runs all of Kubespray on a recorded cluster too.
+UNPROTECTED = ("-e", "k8n_unprotected=true")
 # Unlike DEPLOY, this command creates the cluster directory if it is missing, and needs no -b.
 UP = ("ansible-playbook", "k8n.cluster.up")
 VERIFY = ("ansible-playbook", "k8n.cluster.verify", "-b")
 PLAN = ("ansible-playbook", "k8n.cluster.plan", "-b")
 APPLY = ("ansible-playbook", "k8n.cluster.apply", "-b")
-# The extra arguments that confirm a plan which resets a host, by giving the cluster's name.
-NAMED = ("-e", "k8n_reset=cluster.local")
 SNAPSHOT = ("ansible-playbook", "k8n.cluster.snapshot", "-b")
 KUBESPRAY = ("ansible-playbook", "k8n.cluster.kubespray", "-b")
 ADOPT = ("ansible-playbook", "k8n.cluster.adopt", "-b")
@@ -180,6 +180,11 @@ class Cluster:
         if value is not None:
             kept.append(f"{option}: {json.dumps(value)}\n")
         source.write_text("".join(kept), encoding="utf-8")
+
+    @property
+    def called(self):
+        """The name that confirms a reset or a restore."""
+        return self.directory.name.lstrip(".")
 
     @property
     def is_deployed(self) -> bool:

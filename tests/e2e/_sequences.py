@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable
 from typing import NamedTuple
 
-from _cluster import APPLY, KILLED, NAMED, SNAPSHOT, VERIFY, Watch, kill, well
+from _cluster import APPLY, KILLED, SNAPSHOT, VERIFY, Watch, kill, well
 from _default import ADDRESSES, FIRST, SECOND, SPARE, THIRD
 from _drill import follow_advice, resume_command, steps
 from _kubernetes import KUBECTL, has_restarted, items, kubectl, ready, settles
@@ -42,7 +42,11 @@ def scale(cluster):
     else:
         workers.list_spare(cluster)
         points = ("/roles/container-engine/", "/roles/kubernetes/node-label/")
-    return Operation((*APPLY, *NAMED), points, lambda: ready(cluster) == {*cluster.hosts})
+    return Operation(
+        (*APPLY, "-e", f"k8n_reset={cluster.called}"),
+        points,
+        lambda: ready(cluster) == {*cluster.hosts},
+    )
 
 
 def setting(cluster):
@@ -90,7 +94,7 @@ def restore(cluster):
     # Take a new snapshot to restore from, because the deployment's snapshot does not contain the sample application.
     well(cluster.run(*SNAPSHOT))
     kubectl(cluster, "create configmap not-in-the-snapshot")
-    given = "k8n_snapshot=latest k8n_restore_cluster=cluster.local"
+    given = f"k8n_snapshot=latest k8n_restore_cluster={cluster.called}"
     command = ("ansible-playbook", "k8n.cluster.restore", "-b", "-e", given)
     points = ("Stop all etcd members", "/tasks/ask.yml")
     return Operation(

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from _cluster import DEPLOY, Cluster, assert_hosts
+from _cluster import DEPLOY, UNPROTECTED, Cluster, assert_hosts
 from _kubernetes import (
     KUBECTL,
     assert_ready,
@@ -110,7 +110,7 @@ def test_service_reaches_the_pods_on_all_nodes_from_every_node(machines: Cluster
 
 
 def test_our_tasks_change_nothing_in_a_second_run(machines: Cluster) -> None:
-    ran = machines.run(*DEPLOY)
+    ran = machines.run(*DEPLOY, *UNPROTECTED)
     assert ran.code == 0, ran.output[-5000:]
     assert {result.task for result in ran.results if result.ours and result.changed} == set()
     assert ready(machines) == set(machines.hosts)

@@ -82,7 +82,7 @@ def test_restoring_the_latest_snapshot_returns_to_the_state_after_the_last_apply
     change(cluster, node_labels={"rack": "one"})
     kubectl(cluster, "label nodes --all rack-")
     kubectl(cluster, "create secret generic later")
-    given = "k8n_snapshot=latest k8n_restore_cluster=cluster.local"
+    given = f"k8n_snapshot=latest k8n_restore_cluster={cluster.called}"
     well(cluster.run("ansible-playbook", "k8n.cluster.restore", "-b", "-e", given))
     assert len(items(cluster, "nodes -l rack=one")) == len(cluster.hosts)
     assert items(cluster, "secrets") == []

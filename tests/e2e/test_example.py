@@ -87,5 +87,5 @@ def test_removing_a_host_needs_its_confirmation(cluster, example):
     done = _example.run(example, *_example.SITE)
     inventory.write_text(before)
     assert done.returncode == 2, done.stdout[-5000:]
-    assert "k8n_reset=cluster.local" in done.stdout
+    assert "k8n_reset=inventory" in done.stdout
     assert ready(cluster) == set(cluster.hosts)

@@ -20,6 +20,7 @@ from stages import (
     harness,
     installation,
     maintenance,
+    protections,
     recovery,
     rollback,
     settings,
@@ -29,6 +30,8 @@ from stages import (
 
 STAGES = [
     Stage(installation.up, checkpoint=True),
+    Stage(protections.site_with_a_bad_secret),
+    Stage(protections.every_entry_point),
     Stage(settings.manual_edits, branch=True),
     Stage(settings.kubelet_setting_in_waves),
     Stage(control_plane.failed_join),

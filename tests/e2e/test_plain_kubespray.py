@@ -126,7 +126,7 @@ def test_restoring_an_etcd_snapshot_reverts_later_changes_to_secrets(cluster):
     snapshot = max((cluster.inventory / ".k8n/snapshots").glob("*.tar.gz"))
     kubectl(cluster, "delete secret before")
     kubectl(cluster, "create secret generic after")
-    given = f"k8n_snapshot={snapshot} k8n_restore_cluster=cluster.local"
+    given = f"k8n_snapshot={snapshot} k8n_restore_cluster=mycluster"
     assert "DONE: the snapshot is restored" in ours(cluster, "restore", "-e", given)
     assert kubectl(cluster, "get secret before -o jsonpath={.data.key} | base64 -d") == "value"
     assert kubectl(cluster, "get secret after --ignore-not-found") == ""

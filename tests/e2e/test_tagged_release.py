@@ -15,7 +15,18 @@ from collections.abc import Callable
 
 import _measured
 import pytest
-from _cluster import APPLY, DEPLOY, NAMED, PLAN, UP, LabCluster, Ran, assert_hosts, titles, well
+from _cluster import (
+    APPLY,
+    DEPLOY,
+    PLAN,
+    UNPROTECTED,
+    UP,
+    LabCluster,
+    Ran,
+    assert_hosts,
+    titles,
+    well,
+)
 from _kubernetes import assert_ready, assert_web
 
 RELEASE = "v2.32.0"
@@ -74,7 +85,7 @@ def test_up_with_the_tag_produces_ready_nodes(cluster: LabCluster, first: Ran) -
 def test_tasks_of_this_collection_report_no_change_in_a_second_deploy(
     cluster: LabCluster, first: Ran
 ) -> None:
-    again = cluster.run(*DEPLOY)
+    again = cluster.run(*DEPLOY, *UNPROTECTED)
     assert "VERIFY: 2 of 2 hosts without findings." in well(again)
     assert {result.task for result in again.results if result.ours and result.changed} == set()
     assert _measured.total_off(again.output) < 0.2
@@ -90,7 +101,7 @@ def test_plan_and_apply_add_a_worker_and_remove_it_again(cluster: LabCluster, fi
 
     cluster.listed(ADDRESSES[:2])
     assert titles(cluster) == [f"Remove the worker {THIRD}"]
-    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY, *NAMED))
+    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY, "-e", f"k8n_reset={cluster.called}"))
     assert_ready(cluster)
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
 

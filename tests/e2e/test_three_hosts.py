@@ -12,7 +12,16 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from _cluster import DEPLOY, ETCDCTL, VERIFY, LabCluster, Ran, assert_etcd_healthy, assert_hosts
+from _cluster import (
+    DEPLOY,
+    ETCDCTL,
+    UNPROTECTED,
+    VERIFY,
+    LabCluster,
+    Ran,
+    assert_etcd_healthy,
+    assert_hosts,
+)
 from _kubernetes import assert_ready, assert_web, items, settles
 from _measured import total_off
 from _shared import three
@@ -96,7 +105,7 @@ def test_second_deploy_restarts_nothing_and_tasks_of_this_collection_report_no_c
     cluster: LabCluster, first: Ran
 ) -> None:
     began, pods = since(cluster, "etcd", "containerd"), started(cluster)
-    again = cluster.run(*DEPLOY)
+    again = cluster.run(*DEPLOY, *UNPROTECTED)
     assert again.code == 0, again.output[-5000:]
     assert {result.task for result in again.results if result.ours and result.changed} == set()
     assert since(cluster, "etcd", "containerd") == began

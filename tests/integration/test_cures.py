@@ -31,6 +31,9 @@ KUBESPRAY_CHECKS = {
 }  # fmt: skip
 NOT_SHOWN = {
     "cluster_needs_recovery": "it needs a cluster that has lost a host: tests/e2e/stages/recovery.py",
+    "other_cluster": "it needs two clusters: tests/e2e/stages/protections.py",
+    "control_path_shared": "it needs a jump host: test_ssh.py applies its fix",
+    "variable_overridden": "it needs a directory from an earlier release: test_overridden.py applies its fix",
     "controller_unknown": "said where a task of ours failed, whose own words have the cure: test_controller_check.py",
     "etcd_members": "said where a task of ours failed; an inventory without members ends before that",
     "ansible_core_version": "its cure installs another ansible-core: test_controller.py does it, from the web",

@@ -286,7 +286,7 @@ _OLDER = {"stop_if_rbac_is_not_enabled_when_dashboard_is_enabled"}
 def test_every_kubespray_assertion_that_a_preflight_check_refers_to_exists(
     kubespray: Path, version: str
 ) -> None:
-    if f"v{version}" != DEFAULT_VERSION:
+    if version.rpartition(".")[0] not in DEFAULT_VERSION.partition("@")[0]:
         pytest.skip("the names are those of the newest Kubespray that is supported")
     ids = {gate.id for gate in catalog.read(kubespray).gates.values()}
     assert asserted().keys() - ids == _OLDER

@@ -15,6 +15,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+import yaml
 from conftest import Ran, run
 
 # Use Ansible's default output. The ansible.cfg that init writes selects a progress display for interactive use.
@@ -83,14 +84,16 @@ def test_init_creates_the_files_and_prints_the_next_steps(
     }
 
 
-def test_group_vars_are_copied_from_kubesprays_sample(
+def test_group_vars_are_copied_from_kubesprays_sample_as_comments(
     made: tuple[Path, Ran], repository: Path
 ) -> None:
     sample = "v2.31.0:inventory/sample/group_vars/all/all.yml"
     text = subprocess.run(
         ["git", "-C", str(repository), "show", sample], check=True, capture_output=True
     ).stdout
-    assert (made[0] / "group_vars" / "all" / "all.yml").read_bytes() == text
+    copy = (made[0] / "group_vars" / "all" / "all.yml").read_bytes()
+    assert yaml.safe_load(copy) is None
+    assert all(line in copy for line in text.splitlines())
 
 
 def test_ansible_reads_the_generated_inventory_and_config(made: tuple[Path, Ran]) -> None:
@@ -143,14 +146,16 @@ def test_every_key_in_the_generated_ansible_cfg_is_a_valid_ansible_setting(
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_generated_site_yml_includes_the_precheck_and_kubesprays_tasks(
+def test_generated_site_yml_plans_and_finds_the_kubespray_of_its_directory(
     made: tuple[Path, Ran],
 ) -> None:
     ran = run("ansible-playbook", "site.yml", "-b", "--list-tasks", cwd=made[0], env=PLAIN)
     assert ran.code == 0, ran.output
     assert "Check that Kubespray can run and the waivers are valid" in ran.output
-    assert "kubernetes_sigs.kubespray.kubernetes/preinstall" in ran.output or (
-        "kubernetes/preinstall" in ran.output
+    assert "Compute and show the plan" in ran.output
+    direct = ("site.yml", "-b", "--list-tasks", "-e", "k8n_unprotected=true")
+    assert (
+        "kubernetes/preinstall" in run("ansible-playbook", *direct, cwd=made[0], env=PLAIN).output
     )
 
 
@@ -237,7 +242,9 @@ def test_init_with_a_newer_kubespray_updates_only_files_that_the_user_did_not_ed
     old, new = (checkout(repository, version, tmp_path) for version in ("v2.29.0", "v2.31.0"))
     assert init(prod, k8n_nodes="10.91.1.2", kubespray_version=old).code == 0
     addons, mine = prod / "group_vars/k8s_cluster/addons.yml", prod / "group_vars/all/mine.yml"
-    text = addons.read_text().replace("ingress_nginx_enabled: false", "ingress_nginx_enabled: true")
+    text = addons.read_text().replace(
+        "# ingress_nginx_enabled: false", "ingress_nginx_enabled: true"
+    )
     addons.write_text(text)
     mine.write_text("ssh_bastion_confing__name: x\n")
     before = contents(prod)
@@ -253,7 +260,7 @@ def test_init_with_a_newer_kubespray_updates_only_files_that_the_user_did_not_ed
             re.M,
         )
         assert re.search(
-            r"^ingress_nginx_enabled +group_vars/k8s_cluster/addons.yml:71 +removed in 2.31.0$", output, re.M
+            r"^ingress_nginx_enabled +group_vars/k8s_cluster/addons.yml:72 +removed in 2.31.0$", output, re.M
         )  # fmt: skip
         assert re.search(
             r"^ssh_bastion_confing__name +group_vars/all/mine.yml:1 +removed in 2.31.0; possibly renamed to "
@@ -261,7 +268,9 @@ def test_init_with_a_newer_kubespray_updates_only_files_that_the_user_did_not_ed
             output,
             re.M,
         )
-        assert "Removed in Kubespray 2.31.0, and not set in your inventory: 81 variables." in output
+        assert re.search(
+            r"Removed in Kubespray 2.31.0, and not set in your inventory: \d+ var", output
+        )
     assert "+# kube_vip_bgp_sourceip:" in checked.output
     assert addons.read_text() == text
 

@@ -312,14 +312,16 @@ def test_kubeconfig_is_saved_locally_if_k8n_fetch_kubeconfig_is_true(cluster: Pa
     assert SECRET not in ran.output
     kubeconfig = cluster / "artifacts" / "admin.conf"
     assert stat.S_IMODE(kubeconfig.stat().st_mode) == 0o600
-    wanted = yaml.safe_load(ADMIN_CONF.replace("127.0.0.1", HOSTS["ver1"]))
+    named = ADMIN_CONF.replace("kubernetes-admin@", "").replace("cluster.local", cluster.name)
+    named = named.replace("kubernetes-admin", f"{cluster.name}-admin")
+    wanted = yaml.safe_load(named.replace("127.0.0.1", HOSTS["ver1"]))
     del wanted["preferences"]
     # Each API server also gets a context of its own.
     (server,), (context,) = wanted["clusters"], wanted["contexts"]
-    own = {**context["context"], "cluster": "cluster.local-ver1"}
+    own = {**context["context"], "cluster": f"{cluster.name}-ver1"}
     direct = {**server["cluster"], "tls-server-name": "kubernetes"}
     wanted["clusters"].append({"name": own["cluster"], "cluster": direct})
-    wanted["contexts"].append({"name": "kubernetes-admin@cluster.local-ver1", "context": own})
+    wanted["contexts"].append({"name": own["cluster"], "context": own})
     assert yaml.safe_load(kubeconfig.read_text()) == wanted
 
 
@@ -491,9 +493,10 @@ def test_deploy_rejects_localhost_in_the_inventory_before_contacting_hosts(clust
 
 
 def test_deploy_playbook_ends_with_verify_then_a_snapshot_then_unlock() -> None:
-    parts = yaml.safe_load((ROOT / "playbooks" / "deploy.yml").read_text())
-    assert [each.get("ansible.builtin.import_playbook", each["name"]) for each in parts[-3:]] == [
-        "k8n.cluster.verify",
-        "Back up the deployed cluster",
-        "k8n.cluster.unlock",
-    ]
+    def last_two(name):
+        parts = yaml.safe_load((ROOT / f"playbooks/__internal/{name}.yml").read_text())
+        return [each.get("ansible.builtin.import_playbook", each["name"]) for each in parts[-2:]]
+
+    installation, unlock = last_two("install")
+    assert "install_prepared.yml" in installation and unlock == "k8n.cluster.unlock"
+    assert last_two("install_prepared") == ["k8n.cluster.verify", "Back up the deployed cluster"]

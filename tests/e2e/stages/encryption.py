@@ -68,7 +68,7 @@ def old_snapshot_and_saved_key(cluster):
     save = "mkdir -p credentials && echo {} > credentials/kube_encrypt_token.creds"
     well(cluster.paste(save.format(token[::-1])))
 
-    refused = cluster.paste(f"{KEEP_DATA} -e k8n_restore_cluster=cluster.local")
+    refused = cluster.paste(f"{KEEP_DATA} -e k8n_restore_cluster={cluster.called}")
     assert f"set kube_version: {cluster.place.kubernetes}" in refused.output
     assert "kube_encrypt_token.creds" in refused.output
     cluster.said(FIRST, "test ! -e /etc/kubernetes")
@@ -84,7 +84,7 @@ def old_snapshot_and_saved_key(cluster):
 def old_snapshot_without_the_key(cluster):
     kubectl(cluster, "create secret generic newest")
     lose_the_control_plane_host(cluster, OLD)
-    refused = cluster.paste(f"{KEEP_DATA} -e k8n_restore_cluster=cluster.local")
+    refused = cluster.paste(f"{KEEP_DATA} -e k8n_restore_cluster={cluster.called}")
     cluster.said(FIRST, "test ! -e /etc/kubernetes")
     (fix,) = (each for each in printed(refused.output) if "etcd_data" in each.line)
     carry_out(cluster, fix.line)

@@ -8,14 +8,12 @@ from __future__ import annotations
 
 import json
 
-from _cluster import well
+from _cluster import UNPROTECTED, well
 from _default import SECOND
 from _fixes import printed
 from _kubernetes import kubectl
 
 from .maintenance import UPGRADE
-
-UNPROTECTED = "this run applies changed settings to all its hosts at once"
 
 
 def guards(cluster):
@@ -33,9 +31,8 @@ def _the_binaries_reject_arguments_before_anything_changes(cluster):
     # Simulate a reboot, which clears Kubespray's download directory.
     for host in cluster.hosts:
         cluster.said(host, "rm -rf /tmp/releases")
-    ran = cluster.run(*UPGRADE, "--tags", "kubelet", "-e", json.dumps(wrong))
+    ran = cluster.run(*UPGRADE, "--tags", "kubelet", "-e", json.dumps(wrong), *UNPROTECTED)
     assert ran.code
-    assert UNPROTECTED in ran.output
     assert "ERRORS ON THE HOSTS" not in ran.output
     for text in (
         "gate: DynamicKubeletConfig",
@@ -56,7 +53,7 @@ def _a_second_container_runtime_is_not_uninstalled(cluster):
     assert cluster.said(SECOND, "systemctl is-active docker") == "active"
     (fix,) = printed(refused.output)
     cluster.run_printed(fix.where, fix.line)
-    assert UNPROTECTED not in well(cluster.run(*command))
+    well(cluster.run(*command))
 
 
 def _the_secrets_of_cert_manager_survive(cluster):
@@ -66,7 +63,7 @@ def _the_secrets_of_cert_manager_survive(cluster):
     """
     kubectl(cluster, "create namespace cert-manager")
     kubectl(cluster, "-n cert-manager create secret generic company-ca")
-    enabled = """-e '{"cert_manager_enabled": true}'"""
+    enabled = """-e '{"cert_manager_enabled": true}' -e k8n_unprotected=true"""
     refused = cluster.paste(
         f"ansible-playbook k8n.cluster.kubespray -b -K --tags cert-manager {enabled}"
     )

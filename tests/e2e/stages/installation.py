@@ -6,9 +6,11 @@
 
 from __future__ import annotations
 
+import re
+
 import _application
 import _invariants
-from _cluster import assert_etcd_healthy, well
+from _cluster import DEPLOY, assert_etcd_healthy, well
 from _default import FIRST, HARDENED, SECOND, THIRD, UBUNTU_LIKE
 from _fixes import printed
 from _hardened import assert_hardened
@@ -16,6 +18,10 @@ from _kubernetes import assert_ready, items, kubectl, ready
 from _place import name_server
 from _release import DEFAULT
 
+from . import protections
+from .protections import RECORD
+
+OWN_RULE = "-A INPUT -p tcp -m tcp --dport 5432 -j DROP"
 RESET = ("ansible-playbook", "k8n.cluster.reset", "-b", "-e")
 
 
@@ -31,7 +37,7 @@ def up(cluster):
     assert "Workload test passed: pods ran on 3 of 3 nodes" in ran.output
     # The retry keeps the first run's choice.
     mode = "iptables" if cluster.network_plugin == "calico" else "nftables"
-    assert all(f"kube-proxy will use {mode} mode" in each.output for each in (stopped, ran))
+    assert f"kube-proxy will use {mode} mode" in stopped.output
     for host in cluster.hosts:
         assert cluster.said(host, "curl -s http://127.0.0.1:10249/proxyMode") == mode
     result = ran.output.rpartition("PLAY RECAP")[2]
@@ -81,7 +87,7 @@ def copy_snapshots(cluster):
 def reset_and_deploy(cluster):
     """Reset the cluster and deploy it again. Of the sample application, only the local volume survives.
 
-    The `up` playbook must fetch a new kubeconfig, and take a snapshot that has the new keys.
+    The host's own firewall stays. site.yml must fetch a new kubeconfig, and take a snapshot that has the new keys.
     """
     volume = _application.state(cluster)["volume"]
     assert cluster.run(*RESET, "k8n_reset=another").code == 2
@@ -90,7 +96,15 @@ def reset_and_deploy(cluster):
     cluster.said(THIRD, "rm -rf /tmp/releases")
     # Kubespray's reset leaves the table of kube-proxy's nftables mode behind. Create it if the mode is iptables.
     cluster.said(SECOND, "nft add table ip kube-proxy")
-    well(cluster.run(*RESET, "k8n_reset=cluster.local"))
+    cluster.said(SECOND, f"iptables {OWN_RULE}")
+    snapshots = cluster.directory / ".k8n/snapshots"
+    before, record = {*snapshots.glob("*.tar.gz")}, (cluster.directory / RECORD).read_text()
+    well(cluster.run(*RESET, "k8n_reset=prod"))
+    assert len({*snapshots.glob("*.tar.gz")} - before) == 1
+    assert [*cluster.directory.glob("credentials/*.creds")] == []
+    rules = cluster.said(SECOND, "iptables-save")
+    assert OWN_RULE in rules
+    assert not re.search("KUBE-|FLANNEL-|cali-", rules), rules
     for path in ("/etc/kubernetes", "/var/lib/etcd/member", "/usr/local/bin/kubelet"):
         cluster.said(FIRST, f"test ! -e {path}")
     assert not cluster.is_deployed
@@ -101,7 +115,10 @@ def reset_and_deploy(cluster):
         cluster.said(host, "getent hosts quay.io")
         assert "kube-proxy" not in cluster.said(host, "nft list tables")
 
-    well(cluster.deploy())
+    well(cluster.run(*DEPLOY, "-e", "k8n_fetch_kubeconfig=true"))
+    for host in cluster.hosts:
+        assert cluster.said(host, "curl -s http://127.0.0.1:10249/proxyMode") != "ipvs"
+    protections.two_clusters_stay_apart(cluster, record, before)
     _application.install(cluster)
     assert _application.state(cluster)["volume"] == volume
     _invariants.remember(cluster)

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from _cluster import APPLY, NAMED, apply_until, well
+from _cluster import APPLY, apply_until, well
 from _default import ADDRESSES, FIRST, OFFLINE, SECOND, SPARE, THIRD
 from _drill import steps
 from _fixes import printed
@@ -69,8 +69,8 @@ def remove_worker(cluster):
     assert steps(cluster) == [("remove", SPARE)]
     unnamed = cluster.run(*APPLY)
     assert (unnamed.code, unnamed.kubespray_began()) == (2, False)
-    apply_until(cluster, rf'Drain node .*"host": "{SPARE}"', *NAMED)
-    well(cluster.run(*APPLY, *NAMED))
+    apply_until(cluster, rf'Drain node .*"host": "{SPARE}"', "-e", f"k8n_reset={cluster.called}")
+    well(cluster.run(*APPLY, "-e", f"k8n_reset={cluster.called}"))
     assert _nodes(cluster) == [FIRST, SECOND, THIRD]
     assert cluster.on_host(SPARE, "test -e /etc/kubernetes").returncode
     assert cluster.on_host(SPARE, f"cat {ORDERS}").stdout == orders

@@ -192,8 +192,7 @@ faults:
       - id: probe_failed
         severity: block
         message: >-
-          The check did not run: The k8n.cluster.node_probe action failed to execute in the expected time frame (60)
-          and was terminated
+          The check did not run: Timed out after 60 second(s).
         fix: >-
           Fix the error of this host's failed task above, or run it again with -vvv on this host.
         cure:
@@ -205,8 +204,7 @@ faults:
       - id: probe_failed
         severity: block
         message: >-
-          The check did not run: The k8n.cluster.node_probe action failed to execute in the expected time frame (60)
-          and was terminated
+          The check did not run: Timed out after 60 second(s).
         fix: >-
           Fix the error of this host's failed task above, or run it again with -vvv on this host.
         cure:
@@ -621,9 +619,7 @@ faults:
         severity: block
         message: >-
           This host runs Alpine Linux 3.22, which this Kubespray does not support (supported: RedHat, CentOS, Fedora,
-          Ubuntu, Debian, Flatcar, Flatcar Container Linux by Kinvolk, Suse, openSUSE Leap, openSUSE Tumbleweed,
-          ClearLinux, OracleLinux, AlmaLinux, Rocky, Amazon, Kylin Linux Advanced Server, UnionTech, UniontechOS,
-          openEuler).
+          Ubuntu, Debian, ..., openEuler).
         fix: >-
           Install one of these distributions on the host, or set allow_unsupported_distribution_setup: true.
         cure: {settings: {allow_unsupported_distribution_setup: true}}
@@ -1224,6 +1220,15 @@ faults:
 # Checks that cannot be made to fail on a lab host. `why` gives the reason, and `test` names the test that covers the
 # check with made-up values. `recorded` names a test that uses output recorded from a real system.
 seams:
+  - check: other_cluster
+    why: It needs two clusters.
+    test: tests/unit/plugins/plugin_utils/_checks/settings/test_identity.py
+  - check: variable_overridden
+    why: It needs a directory from an earlier release.
+    test: tests/unit/plugins/plugin_utils/_kubespray/settings/test_overridden.py
+  - check: control_path_shared
+    why: The fault is in the SSH settings of the whole run.
+    test: tests/unit/plugins/plugin_utils/_checks/control_node/test_ssh.py
   - check: cluster_needs_recovery
     why: It needs a cluster that has lost a host.
     test: tests/unit/plugins/plugin_utils/_live/test_diagnosis.py

@@ -7,6 +7,9 @@
 hosts:
   stop_if_non_systemd_os_type: {gate_facts: {ansible_service_mgr: sysvinit}}
   stop_if_the_os_does_not_support: {gate_facts: {ansible_distribution: BeOS}}
+  stop_if_the_container_manager_is_unsupported_on_opensuse_microos:
+    container_manager: crio
+    gate_facts: {ansible_distribution: openSUSE MicroOS}
   stop_if_memory_is_too_small_for_control_plane_nodes:
     minimal_master_memory_mb: 99999999
     groups: [kube_control_plane]
@@ -41,6 +44,10 @@ hosts:
     kube_external_ca_mode: true
     auto_renew_certificates: true
 runs:
+  check_that_ipv4_ip_range_is_enough_for_the_nodes:
+    extra: {kube_network_plugin: flannel, kube_network_node_prefix: 17}
+  check_that_ipv6_ip_range_is_enough_for_the_nodes:
+    extra: {kube_network_plugin: flannel, ipv6_stack: true, kube_network_node_prefix_ipv6: 100}
   stop_if_kube_control_plane_group_is_empty: {drop: kube_control_plane}
   stop_if_etcd_group_is_empty_in_external_etcd_mode: {drop: etcd}
   stop_if_known_booleans_are_set_as_strings_use_json_format_on_cli_e_key_true: {extra: {download_run_once: "false"}}

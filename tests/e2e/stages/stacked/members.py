@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from _asked import MOST_SECONDS, api, outages
-from _cluster import APPLY, ETCDCTL, NAMED, apply_until, assert_etcd_healthy, assert_hosts, well
+from _cluster import APPLY, ETCDCTL, apply_until, assert_etcd_healthy, assert_hosts, well
 from _drill import refusals, steps
 from _kubernetes import items, kubectl, ready, settles
 from _stacked import ADDRESSES, CONTROL_PLANE, FIRST, SECOND, SPARE, THIRD, WORKER
@@ -80,7 +80,7 @@ def retire_the_first_host(cluster):
     cluster.layout(staying, control_plane=staying[:2])
     assert steps(cluster) == [("first", SECOND), ("remove", FIRST)]
     with outages(cluster, THIRD, api(ADDRESSES[:3])) as no_api:
-        well(cluster.run(*APPLY, *NAMED))
+        well(cluster.run(*APPLY, "-e", f"k8n_reset={cluster.called}"))
     assert no_api == []
     assert_nodes(cluster)
     assert named_in(cluster.said(WORKER, "sudo cat /etc/nginx/nginx.conf")) == ADDRESSES[1:3]

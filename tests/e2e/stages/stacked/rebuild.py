@@ -34,7 +34,7 @@ def _encrypted_snapshot(cluster):
     return path
 
 
-def _restore(cluster, snapshot, watch=None, key="right.key", name="cluster.local"):
+def _restore(cluster, snapshot, watch=None, key="right.key", name="cluster"):
     given = f"k8n_snapshot={snapshot} k8n_snapshot_identity={cluster.state / key} k8n_restore_cluster={name}"
     return cluster.run("ansible-playbook", "k8n.cluster.restore", "-b", "-e", given, watch=watch)
 
@@ -56,7 +56,7 @@ def _assert_refusals(cluster, snapshot):
     for ran, reason in (
         (_restore(cluster, cut), "Cannot decrypt"),
         (_restore(cluster, snapshot, key="wrong.key"), "no identity matched"),
-        (_restore(cluster, snapshot, name="other"), "This cluster is not called"),
+        (_restore(cluster, snapshot, name="other"), "after its directory, not"),
     ):
         assert (ran.code, reason in ran.output) == (2, True), ran.output[-3000:]
     cluster.said(FIRST, "test ! -e /etc/kubernetes")
@@ -94,7 +94,7 @@ def restore_in_place(cluster):
     well(cluster.run(*SNAPSHOT))
     kubectl(cluster, "delete secret before")
     kubectl(cluster, "create secret generic after")
-    given = "k8n_snapshot=latest k8n_restore_cluster=cluster.local"
+    given = f"k8n_snapshot=latest k8n_restore_cluster={cluster.called}"
     well(cluster.run("ansible-playbook", "k8n.cluster.restore", "-b", "-e", given))
     cached = "--server https://127.0.0.1:6443 get --raw /api/v1/namespaces/default/secrets?resourceVersion=0"
     for host in CONTROL_PLANE:
