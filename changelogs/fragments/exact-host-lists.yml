@@ -12,4 +12,4 @@ breaking_changes:
 bugfixes:
   - ip_list - names the cause for a section heading, a numbered list, a typographic dash in a range, and an inventory
     file that is not UTF-8.
-  - preflight - reports the strings ``on`` and ``off`` where it reports ``yes`` and ``no``.
+  - preflight - reports any string in a boolean variable, such as ``flase`` or ``"off"``.
