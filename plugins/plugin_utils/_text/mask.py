@@ -49,8 +49,8 @@ class Mask:
 
     def __call__(self, text: str) -> str:
         # Known values come first, because a pattern may replace only the start of one.
-        text = registered(text)
-        return secrets.masked(self._known.sub(secrets.HIDDEN, text) if self._known else text)
+        text = self._known.sub(secrets.HIDDEN, text) if self._known else text
+        return secrets.masked(registered(text))
 
 
 @lru_cache(maxsize=8)
