@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import base64
 import json
-import re
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -56,6 +55,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.module_failure im
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.module_result import cleaned, kept
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.unreachable import unreachable
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.versions import version
 
 display = Display()
 
@@ -71,8 +71,8 @@ _REST_SECONDS = 60.0
 
 def _is_old(found: Mapping[str, Any]) -> bool:
     """Return whether the host's Python is too old for the modules of this ansible-core."""
-    version = (measured.python(found.get("python")) or {}).get("version", "")
-    return bool(tuple(map(int, re.findall(r"[0-9]{1,9}", version)[:2])) < _PY_MIN)
+    python = measured.python(found.get("python")) or {}
+    return bool(version(python.get("version", "")) < _PY_MIN)
 
 
 def _summary(answer: Answer | None) -> dict[str, Any]:

@@ -17,6 +17,7 @@ import struct
 import time
 from typing import Any
 
+from .._dns_query import query
 from .._host.files import text
 
 _TRIES = 2
@@ -101,14 +102,6 @@ def _answer(server: str, name: str, kind: int, timeout: float, port: int) -> str
             if len(answer) >= 12 and answer[:2] == message[:2]:
                 break
     return error_in(answer)
-
-
-def query(name: str, kind: int) -> bytes:
-    """A DNS query for one record type; its first two bytes are a random id."""
-    labels = b"".join(bytes([len(label)]) + label for label in name.encode("ascii").split(b"."))
-    question = labels + b"\0" + struct.pack(">HH", kind, 1)
-    # Recursion desired, one question.
-    return os.urandom(2) + struct.pack(">HHHHH", 0x0100, 1, 0, 0, 0) + question
 
 
 def error_in(answer: bytes) -> str | None:

@@ -85,8 +85,7 @@ def _files(places: Places, endpoint: str, timeout: float, check_mode: bool) -> I
 
 
 def _maps(places: Places, endpoint: str, check_mode: bool) -> Iterator[str]:
-    admin = f"{places.kube_config_dir}/admin.conf"
-    kubectl = kubernetes.Places(f"{places.bin_dir}/kubectl", admin).command
+    kubectl = kubernetes.Places.of(vars(places)).command
     for namespace, name, key, pattern in _MAPS:
         there = [*kubectl, f"--namespace={namespace}"]
         # Query a list, so that a cluster without kube-proxy gives an empty result instead of an error.

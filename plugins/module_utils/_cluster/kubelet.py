@@ -21,14 +21,14 @@ from dataclasses import dataclass
 from typing import Any, Iterator, Mapping
 from urllib.parse import urlsplit
 
-from .._commands import run
+from .._evidence import logs
 from .._host.files import text
 from .ask import read
 from .service import state
 from .tls import trusting
 
 _MAX_FILE = 262144
-_MAX_TEXT, _MAX_ERROR = 200, 1000
+_MAX_TEXT = 200
 _MAX_BRIDGES = 5
 _HEALTH_SECONDS = 3.0
 _HEALTHZ = re.compile(r"^healthzPort:\s*[\"']?(\d+)[\"']?\s*$", re.MULTILINE)
@@ -62,7 +62,9 @@ def collect(places: Places, name: str, timeout: float) -> dict[str, Any]:
     return {
         "service": kubelet,
         "health": _health(places.config) if kubelet == "active" else None,
-        "said": _said(timeout) if kubelet not in (None, "active", "inactive") else None,
+        "said": logs.last_error(logs.journal("-u", "kubelet.service")) or None
+        if kubelet not in (None, "active", "inactive")
+        else None,
         "engine": [
             {"unit": unit, "state": found}
             for unit in _UNITS.get(places.engine, ())
@@ -71,15 +73,6 @@ def collect(places: Places, name: str, timeout: float) -> dict[str, Any]:
         "login": login(places.kubeconfig, name, timeout),
         "ranges": [*bridges(timeout), *flannel()],
     }
-
-
-def _said(timeout: float) -> str | None:
-    """The last error in the kubelet's journal."""
-    argv = ["journalctl", "-u", "kubelet.service", "-n", "60", "-o", "cat", "--no-pager"]
-    lines = str(run({"kind": "command", "argv": argv}, timeout)["stdout"]).splitlines()
-    # Keep only the kubelet's error lines: systemd's own messages do not give the cause.
-    telling = [line for line in lines if re.match(r"[EF]\d{4} |Error:", line) or "err=" in line]
-    return " ".join(telling[-1].split())[:_MAX_ERROR] if telling else None
 
 
 def _health(config: str) -> str | None:

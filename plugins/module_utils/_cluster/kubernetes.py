@@ -52,6 +52,11 @@ class Places:
     kubectl: str = "/usr/local/bin/kubectl"
     kubeconfig: str = "/etc/kubernetes/admin.conf"
 
+    @classmethod
+    def of(cls, options: Mapping[str, Any]) -> Places:
+        """Return the paths for a module's options bin_dir and kube_config_dir."""
+        return cls(f"{options['bin_dir']}/kubectl", f"{options['kube_config_dir']}/admin.conf")
+
     @property
     def command(self) -> list[str]:
         """The kubectl command for this host's own API server.

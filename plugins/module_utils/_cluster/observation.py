@@ -39,9 +39,7 @@ class Host:
 
     def __init__(self, options: Mapping[str, Any]) -> None:
         self.options = options
-        self.api = Places(
-            f"{options['bin_dir']}/kubectl", f"{options['kube_config_dir']}/admin.conf"
-        )
+        self.api = Places.of(options)
 
     def components(self) -> list[loaded.Component]:
         """Return the components that run on this host. Raises CommandTimeoutError."""

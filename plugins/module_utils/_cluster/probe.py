@@ -108,9 +108,7 @@ def collect(wanted: Wanted) -> dict[str, Any]:
         )
         parts["etcd"] = lambda: etcd.collect(places, wanted.timeout)
     if wanted.control_plane:
-        there = kubernetes.Places(
-            f"{wanted.bin_dir}/kubectl", f"{wanted.kube_config_dir}/admin.conf"
-        )
+        there = kubernetes.Places.of(vars(wanted))
         parts["kubernetes"] = lambda: settle(
             lambda: kubernetes.collect(there, wanted.timeout), _is_settled, wait
         )

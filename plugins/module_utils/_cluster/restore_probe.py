@@ -13,6 +13,7 @@ import re
 from pathlib import Path
 from typing import Any, Mapping
 
+from .._evidence import logs
 from .._host import installed, versions
 from .._host.files import assignments, text
 from . import etcd, stored_data
@@ -76,7 +77,7 @@ def _is_damaged(places: etcd.Places) -> bool:
         return bool(_DAMAGED.search(exit_message("etcd") or ""))
     try:
         start = read(["systemctl", "show", "--value", "-p", "InvocationID", "etcd"], _ASK_SECONDS)
-        argv = ["journalctl", f"_SYSTEMD_INVOCATION_ID={start.strip()}", "-o", "cat", "-n", "60"]
-        return bool(_DAMAGED.search(read(argv, _ASK_SECONDS)))
+        entries = logs.journal(f"_SYSTEMD_INVOCATION_ID={start.strip()}")
+        return any(_DAMAGED.search(each.text) for each in entries[-60:])
     except AskError:
         return False

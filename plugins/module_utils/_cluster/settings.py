@@ -16,6 +16,7 @@ from typing import Iterable, Iterator
 
 from .._host.files import text
 from .._host.versions import version_output
+from .._secret_names import NOT_RECORDED
 from . import certificates
 
 _PODS = (
@@ -28,12 +29,6 @@ _MAX_TEXT = 300
 # of the line follows.
 _PAIR = re.compile(r"([^\s=:]+|\"[^\"]+\")\s*(?:=|:(?=\s|$))\s*(.*)")
 HIDDEN = "(not shown)"
-# Names of secret settings, such as registry credentials, pod environments and headers. The path of a key file is not
-# secret.
-_SECRET = re.compile(
-    r"\.auth\.|env\.value$|passw|secret|credential|identitytoken|(?<![a-z])token$|authorization$|header\.",
-    re.IGNORECASE,
-)
 # Secrets inside a value: credentials in a URL, or a secret flag in a list of flags.
 _LOGIN = re.compile(r"://[^/\s]*@|(?:passw\w*|secret|token)=", re.IGNORECASE)
 # The suffix of the annotation with the checksum of the node-local load balancer's configuration. It is not treated as
@@ -121,7 +116,7 @@ def is_exact(value: str) -> bool:
 
 def _value(name: str, values: list[str]) -> str:
     value = ", ".join(sorted(values))
-    if _SECRET.search(name) or _LOGIN.search(value):
+    if NOT_RECORDED.search(name) or _LOGIN.search(value):
         return HIDDEN
     if len(value) <= _MAX_TEXT:
         return value

@@ -40,7 +40,8 @@ _PREFIX = re.compile(
     r'^[IWEF]\d{4} [\d:.]+ +\d+ \S+\] |^time="[^"]+" level=\w+ |^\d{4}/\d\d/\d\d [\d:]+ '
 )
 _VARYING = re.compile(r"[0-9a-f-]{12,}|\d+")
-_JOURNAL = re.compile(r"(\d+)\.\d+ \S+ [^:]+: (.*)")
+# The further lines of a message have no time.
+_JOURNAL = re.compile(r"(?:(\d+)\.\d+ \S+ [^:]+: )?(.*)")
 _STAMP = re.compile(r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)[.\d]*(?:([+-])(\d\d):(\d\d))?")
 _ETCD_NOISE = ("level", "ts", "caller", "logger", "msg", "stacktrace")
 
@@ -56,8 +57,8 @@ def journal(*filters: str) -> list[Entry]:
     """Return the last entries of the journal that match journalctl's `filters`."""
     argv = ["journalctl", "-q", "-a", "-o", "short-unix", "-n", "1500", *filters]
     output = run({"kind": "command", "argv": argv}, _TIMEOUT_SECONDS, _MAX_OUTPUT)["stdout"]
-    matches = map(_JOURNAL.fullmatch, output.splitlines())
-    return [Entry(int(each[1]), " ".join(each[2].split())) for each in matches if each]
+    matches = (_JOURNAL.match(line) for line in output.splitlines() if line.strip())
+    return [Entry(int(each[1] or 0), " ".join(each[2].split())) for each in matches if each]
 
 
 def container(path: str) -> list[Entry]:

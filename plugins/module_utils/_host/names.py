@@ -10,15 +10,14 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import re
 import select
 import socket
-import struct
 import time
 from pathlib import Path
 from typing import Any, Mapping, NamedTuple
 
+from .._dns_query import query
 from .files import text
 
 _MAX_SERVERS = 8
@@ -33,7 +32,7 @@ _MAX_SECONDS = 25
 _MAX_ATTEMPTS = 5
 # The DNS questions to send. The first attempt asks for the root NS records, which every resolver has cached. Retries
 # ask for localhost, because some servers drop root queries to prevent abuse. A refusal also counts as a response.
-_QUESTIONS = (b"\x00" + struct.pack("!HH", 2, 1), b"\x09localhost\x00" + struct.pack("!HH", 1, 1))
+_QUESTIONS = (("", 2), ("localhost", 1))
 _RESOLVED_STUBS = ("127.0.0.53", "127.0.0.54")
 _PORT = 53
 
@@ -126,14 +125,12 @@ class _Server:
 
     def send(self) -> None:
         """Send a query with a random ID, so that a response can be matched to it."""
-        number = os.urandom(2)
-        self._sent[number] = time.monotonic()
-        header = number + struct.pack("!HHHHH", 0x0100, 1, 0, 0, 0)
-        question = _QUESTIONS[min(len(self._sent), len(_QUESTIONS)) - 1]
+        message = query(*_QUESTIONS[min(len(self._sent), len(_QUESTIONS) - 1)])
+        self._sent[message[:2]] = time.monotonic()
         if self.socket is None:
             return
         try:
-            self.socket.send(header + question)
+            self.socket.send(message)
         except OSError as exc:
             self._fail(exc)
 

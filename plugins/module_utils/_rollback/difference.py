@@ -15,12 +15,13 @@ from typing import Any, Iterator, Mapping, Sequence
 
 from .._cluster import settings
 from .._cluster.entries import fields
+from .._secret_names import BROAD
 from .store import Store
 
 _MAX_BYTES, _MAX_ENTRIES, _MAX_TEXT = 2**17, 20, 300
 # The content of a key, a certificate or a kubeconfig stays on the host.
 _KEY_MATERIAL = re.compile(r"-----BEGIN|-data:|kind: *(Secret|EncryptionConfiguration)")
-_SENSITIVE = re.compile(r"key|token|passw|secret|credential|auth\b|checksum|\.env\.", re.IGNORECASE)
+_SENSITIVE = re.compile(rf"checksum|\.env\.|{BROAD.pattern}", re.IGNORECASE)
 # kubeadm's list of arguments separates a name from its value. The manifests show the same flags.
 _SKIPPED = re.compile(r"extraArgs\.", re.IGNORECASE)
 

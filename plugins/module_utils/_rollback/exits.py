@@ -12,8 +12,6 @@ The systemd units, the static pods and the other pods of kube-system count as co
 
 from __future__ import annotations
 
-import calendar
-import re
 import time
 from collections import Counter
 from pathlib import Path
@@ -22,6 +20,7 @@ from typing import Any, Collection, Iterator, Mapping, NamedTuple
 from .._cluster import kubelet, loaded, static_pod
 from .._cluster.ask import AskError, ask, read
 from .._cluster.observation import Host
+from .._evidence import logs
 from .._host.files import assignments
 
 UNITS = ("etcd", "etcd-events", "containerd", "crio", "docker", "cri-dockerd", "kubelet")
@@ -198,21 +197,15 @@ def _of_container(host: Host, container: Any) -> Iterator[Exit]:
             for each in (status.get("reason"), status.get("message"))
             if each and each != "Error"
         )
-        started = max(_seconds(status["startedAt"]), _seconds(status["createdAt"]))
+        started = max(logs.seconds(status["startedAt"]), logs.seconds(status["createdAt"]))
         yield Exit(
             container["metadata"]["name"],
             container["labels"]["io.kubernetes.pod.uid"],
             container["id"][:16],
             f"status {status['exitCode']}{f' ({reason})' if reason else ''}",
-            is_quick=_seconds(status["finishedAt"]) - started < _SHORT_SECONDS,
+            is_quick=logs.seconds(status["finishedAt"]) - started < _SHORT_SECONDS,
             log=status.get("logPath", ""),
         )
-
-
-def _seconds(stamp: str) -> int:
-    """Parse a timestamp of crictl. All are in one time zone, and only their differences are used."""
-    found = re.match(r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)", str(stamp))
-    return calendar.timegm(tuple(map(int, found.groups()))) if found else 0
 
 
 def _api_responds(host: Host) -> bool:
@@ -221,5 +214,4 @@ def _api_responds(host: Host) -> bool:
 
 
 def _journal(*filters: str) -> list[str]:
-    output = read(["journalctl", "-q", "-a", "-o", "cat", "-n", "1000", *filters], _TIMEOUT_SECONDS)
-    return [" ".join(line.split()) for line in output.splitlines() if line.strip()]
+    return [each.text for each in logs.journal(*filters)]

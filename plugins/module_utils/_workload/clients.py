@@ -17,6 +17,7 @@ import ssl
 import struct
 from contextlib import suppress
 
+from .. import _dns_query
 from .._cluster import dns
 from .._peer_agent import MESSAGE_BYTES, NONCE_BYTES, path_mtus
 
@@ -107,7 +108,7 @@ def lookup(
     server: str, name: str, expected: str, over_tcp: bool, timeout: float, port: int = 53
 ) -> str | None:
     """Resolve the name; the response must contain the expected address."""
-    query = dns.query(name, 28 if ":" in expected else 1)
+    query = _dns_query.query(name, 28 if ":" in expected else 1)
     if over_tcp:
         with socket.create_connection((server, port), timeout) as tcp, tcp.makefile("rb") as stream:
             tcp.sendall(struct.pack(">H", len(query)) + query)

@@ -13,18 +13,12 @@ import math
 from collections.abc import Callable
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from .._files.safe_directory import is_root_directory
 from .._text.outside import show
 
 _PATH = "the path of a directory other than /"
-_YES, _NO = ("true", "yes", "on", "1"), ("false", "no", "off", "0")
-
-
-def _flag(value: object) -> bool:
-    text = str(value).lower() if isinstance(value, (bool, int, str)) else ""
-    if text not in (*_YES, *_NO):
-        raise ValueError
-    return text in _YES
 
 
 def _seconds(value: object) -> float:
@@ -54,11 +48,11 @@ _SETTINGS: dict[str, tuple[str, Callable[[object], Any], str, Any]] = {
     "k8n_report_dir": ("report_dir", _folder, _PATH, None),
     # True if this run checks only one batch of the hosts. It then leaves the checks that need all hosts, or that are
     # the same for all, to the playbook that merges the batches' results.
-    "k8n_batch": ("batch", _flag, "true or false", False),
-    "k8n_between": ("between", _flag, "true or false", True),
-    "k8n_fetch_kubeconfig": ("fetch_kubeconfig", _flag, "true or false", False),
+    "k8n_batch": ("batch", boolean, "true or false", False),
+    "k8n_between": ("between", boolean, "true or false", True),
+    "k8n_fetch_kubeconfig": ("fetch_kubeconfig", boolean, "true or false", False),
     "k8n_probe_timeout": ("probe_timeout", _whole_seconds, "a number of seconds above 0", 180),
-    "k8n_verify_workload": ("verify_workload", _flag, "true or false", True),
+    "k8n_verify_workload": ("verify_workload", boolean, "true or false", True),
     "k8n_verify_wait_seconds": ("verify_wait_seconds", _seconds, "a number of seconds", None),
 }
 
@@ -73,6 +67,6 @@ def read(get: Callable[[str], object]) -> tuple[dict[str, Any], list[str]]:
         try:
             if value is not None:
                 found[name] = fit(value)
-        except (ValueError, OverflowError):
+        except (TypeError, ValueError, OverflowError):
             mistakes.append(f"{variable} is {show(value)}; it must be {wanted}.")
     return found, mistakes

@@ -17,6 +17,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from .._text.versions import version
+
 FILE = Path("group_vars/all/00-kube-proxy.yml")
 MODE = "kube_proxy_mode"
 # Settings for ipvs mode. kube-vip's load balancer needs the kernel modules that Kubespray loads only in that mode.
@@ -115,17 +117,12 @@ def _settings_against_nftables(given: Mapping[str, str], kubernetes: str) -> Ite
     # Calico's nftables data plane leaves no alternative.
     if plugin == "calico":
         return
-    if _version(kubernetes) < _version(_KUBERNETES):
+    if version(kubernetes, 3) < version(_KUBERNETES, 3):
         yield f"nftables mode is chosen only from Kubernetes {_KUBERNETES} on"
 
 
 def _host_against_nftables(host: Host) -> Iterator[str]:
     for name, pattern, oldest in _ON_HOSTS:
         found = re.search(pattern, host.output, re.MULTILINE)
-        if not found or _version(found[1]) < _version(oldest):
+        if not found or version(found[1], 3) < version(oldest, 3):
             yield f"nftables mode needs {name} {oldest} or later, which {' '.join(host.name.split())} lacks"
-
-
-def _version(text: str) -> tuple[int, ...]:
-    found = re.match(r"v?(\d{1,9}(?:\.\d{1,9})+)", text)
-    return tuple(map(int, found[1].split("."))) if found else ()

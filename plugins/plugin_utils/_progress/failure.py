@@ -63,11 +63,13 @@ class Failure:
     said: tuple[str, ...]
     item: str = ""
     rescue: bool = False
+    # The address and the user of the SSH connection.
+    login: tuple[str, str] = ("HOST", "")
 
     @property
     def known(self) -> tuple[Known, ...]:
         """The known causes that match this failure."""
-        return explain("\n".join(self.said), self.task, self.path)
+        return explain("\n".join(self.said), self.task, self.path, *self.login)
 
 
 def causes(error: Any) -> list[str]:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from .._ssh import reasons
 from .causes import access, api, components, configuration, downloads, host
 from .causes.model import Known
 from .kubeadm import refused
@@ -21,8 +22,9 @@ from .kubeadm import refused
 _NOISE = re.compile(r"^(cmd: |(std\w+: )?[ \t]*(\[WARNING|W\d{4} \d)).*", re.MULTILINE)
 # Errors that occur before a task's module runs. For these, explain() ignores the task's name, which says nothing about
 # the cause.
-_NOT_RUN = re.compile(
-    r"undefined variable|is undefined|conditional check .* failed|connect to the host via ssh"
+_NOT_RUN = re.compile(r"undefined variable|is undefined|conditional check .* failed")
+_SSH = re.compile(
+    r"connect to the host via ssh|install the sshpass|Failed to authenticate:|Invalid/incorrect password"
 )
 _IMAGE_PULL = re.compile(r"failed to pull image.*", re.IGNORECASE)
 
@@ -37,8 +39,15 @@ TABLE = (
 )
 
 
-def explain(message: str, task: str, path: str) -> tuple[Known, ...]:
+def explain(
+    message: str, task: str, path: str, address: str = "HOST", user: str = ""
+) -> tuple[Known, ...]:
     """Return the known causes of a failed task: every kubeadm preflight error, or else the first matching entry."""
+    if _SSH.search(message):
+        reason = reasons.find(message.splitlines())
+        where = "to the jump host " if reason.of_jump_host else ""
+        fix = reasons.filled(reason.fix, address, user)
+        return (Known("", f"The SSH connection {where}failed.", fix),)
     message = _NOISE.sub("", message)
     found = tuple(Known("", meaning, fix) for meaning, fix in refused(message))
     # TABLE matches download errors only in Kubespray's download roles. kubeadm pulls images in other roles too, so

@@ -14,6 +14,7 @@ from typing import Any
 
 from .._text.lines import printable
 from .._text.mask import Mask
+from .._text.outside import is_word
 from . import failure, quiet
 from .failure import Failure
 
@@ -85,6 +86,7 @@ class Report:
             said=failure.said(result._result, why, path),
             item=Mask()(item),
             rescue=not ignore and has_rescue(task),
+            login=_login(result),
         )
         if ignore:
             if not quiet.of_kubespray(this.path):
@@ -145,3 +147,11 @@ def has_rescue(task: Any) -> bool:
             return True
         inner, outer = outer, outer._parent
     return False
+
+
+def _login(result: Any) -> tuple[str, str]:
+    """Return the address and the user from the inventory. Without a plain address, ssh may know the host's name."""
+    name = str(result._task_fields.get("delegate_to") or result._host.name)
+    given = result._host.vars if name == result._host.name else {}
+    address, user = (str(given.get(each, "")) for each in ("ansible_host", "ansible_user"))
+    return address if is_word(address) else name, user if is_word(user) else ""

@@ -278,6 +278,10 @@ _CAUSES = (
         "set these limits.",
     ),
     _cause(
+        "session open refused by peer",
+        "Use fewer forks (-f), or raise MaxSessions in the host's sshd_config (prepare_sshd_max_sessions).",
+    ),
+    _cause(
         "timed out during banner exchange",
         "The port is open, but no SSH banner arrives: check the host's load, sshd's connection limits, and that "
         "sshd listens on this port; if the host is just slow, raise timeout in ansible.cfg.",
@@ -298,7 +302,7 @@ _CAUSES = (
         r"connection (reset|closed) by (unknown|remote host|peer)|broken pipe",
         _DROPPED,
         "The ProxyJump or ProxyCommand exited before connecting and gave no error: run it manually with "
-        "-v.",
+        "-v. The jump host's key may be missing from known_hosts.",
     ),
 )
 _ELSE = Cause(

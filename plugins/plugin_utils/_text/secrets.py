@@ -12,11 +12,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-HIDDEN = "HIDDEN"
-_NAME = re.compile(
-    r"pass(word|wd|phrase|\b|_)|pwd|secret|token|credential|private|api_?key|_key\b|\bkey\b|vault|authorization$",
-    re.I,
+from ansible_collections.k8n.cluster.plugins.module_utils._secret_names import (
+    BEFORE_A_VALUE,
+    STRICT,
 )
+
+HIDDEN = "HIDDEN"
 # Matches the credentials in a URL, such as that of http_proxy. The match extends to the last @ before the path, because
 # a password may itself contain an @.
 _LOGIN = re.compile(r"""([A-Za-z][A-Za-z0-9+.-]{0,31})://([^\s/?#'"]*)@""")
@@ -27,10 +28,6 @@ _QUERY = re.compile(r"""([?&#;])([^\s=&#;?'"]+)=([^\s&#;'"]+)""")
 _IN_URL = re.compile(r"""[A-Za-z][A-Za-z0-9+.-]{0,31}://[^\s'"]+""")
 
 
-_NAMES = (
-    r"pass(?:word|wd|phrase)?|pwd|secret|token|credentials?|auth|psk|key-data|"
-    r"(?:api|private|access|secret|certificate|encryption|encrypt)[_-]?key"
-)
 _QUOTE = r"""\\{0,3}["']"""
 # Each pattern's first group is kept, and the rest of its match is hidden.
 _SECRETS = tuple(
@@ -43,10 +40,10 @@ _SECRETS = tuple(
             r"(?i)(\b(?:bearer|authorization\W{1,8}basic) +)[\w.~+/=-]{12,}",
             # The parameters with which cloud storage signs a URL.
             r"(?i)([?&](?:[\w-]{1,20}[-_])?(?:sig|signature|hmac)=)[^\s&\"'\\]+",
-            rf"(?i)(--[\w-]{{0,40}}(?:{_NAMES})(?:=| +|{_QUOTE}, *{_QUOTE}))[^\s\"'\\-][^\s\"'\\]*",
-            rf"(?i)((?:{_NAMES})(?:{_QUOTE})? ?[:=] ?{_QUOTE})[^\"'\\\n]+",
+            rf"(?i)(--[\w-]{{0,40}}(?:{BEFORE_A_VALUE})(?:=| +|{_QUOTE}, *{_QUOTE}))[^\s\"'\\-][^\s\"'\\]*",
+            rf"(?i)((?:{BEFORE_A_VALUE})(?:{_QUOTE})? ?[:=] ?{_QUOTE})[^\"'\\\n]+",
             # Without quotes, require more than a plain word after a colon, which would match prose in errors.
-            rf"(?i)((?:{_NAMES})(?:=|: (?=[^\s\"'\\]*\d|[^\s\"'\\]+(?:$|\n|\\n))))[^\s\"'\\{{\[][^\s\"'\\]*",
+            rf"(?i)((?:{BEFORE_A_VALUE})(?:=|: (?=[^\s\"'\\]*\d|[^\s\"'\\]+(?:$|\n|\\n))))[^\s\"'\\{{\[][^\s\"'\\]*",
         ),
     )
 )
@@ -68,7 +65,7 @@ def url_passwords(text: str) -> Iterator[str]:
 
 def in_name(text: str) -> bool:
     """Return whether `text` contains a variable name that suggests a secret."""
-    return bool(_NAME.search(text))
+    return bool(STRICT.search(text))
 
 
 def in_url(url: str) -> bool:

@@ -56,6 +56,17 @@ def did_you_mean(found: object, known: Iterable[str]) -> str:
     return f"; did you mean {near[0]}?" if near else ""
 
 
+def nearest(found: str, known: Iterable[str]) -> list[str]:
+    """Return up to five ids that resemble `found`. If none is a likely typo, those that share a word with it."""
+    known, words = sorted(known), {*found.split("_")}
+    # A word counts for less the more ids have it.
+    weights = {word: 1 / (sum(word in each.split("_") for each in known) or 1) for word in words}
+    scores = {each: sum(weights.get(word, 0) for word in each.split("_")) for each in known}
+    sharing = sorted(filter(scores.get, known), key=lambda each: -scores[each])
+    typos = difflib.get_close_matches(found, known, n=1, cutoff=0.85)
+    return typos or [*dict.fromkeys([*sharing, *difflib.get_close_matches(found, known)])][:5]
+
+
 def some(names: Iterable[str], most: int = _NAMED) -> str:
     """Join the first `most` names and count the rest, as in "a, b, c and 7 more"."""
     names = list(names)

@@ -20,7 +20,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     warn,
 )
 
-from ..._kubespray.settings.prerequisites import MODULE_PYTHON, version
+from ..._kubespray.settings.prerequisites import MODULE_PYTHON
+from ..._text.versions import version
 from ..model import Check, Finding, Host, Skipped, Stage
 from . import refusals
 

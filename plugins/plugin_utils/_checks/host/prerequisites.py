@@ -16,8 +16,9 @@ from typing import Any, NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import problem_of
 
-from ..._kubespray.settings.prerequisites import address_range, version
+from ..._kubespray.settings.prerequisites import address_range
 from ..._text.outside import address
+from ..._text.versions import version
 from ..._text.words import some
 from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown

@@ -16,6 +16,8 @@ from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ..._kubespray.settings import rendered
 from ..._text.outside import bounded
 from ..model import INVENTORY, Check, Stage
@@ -94,7 +96,7 @@ class Variables:
 
     def on(self, *names: str) -> bool:
         """Return whether all the named variables are true."""
-        return all(self.text(name).lower() in ("true", "yes", "on", "1") for name in names)
+        return all(boolean(self.text(name), strict=False) for name in names)
 
     def text(self, name: str) -> str:
         return "" if self[name] is None else str(self[name]).strip()

@@ -13,8 +13,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ..._kubespray.settings.addons import cilium_value
-from ..._kubespray.settings.prerequisites import version
 from ..._kubespray.settings.rendered import LATER
+from ..._text.versions import version
 from .model import Rule, UnresolvedError, Variables
 
 

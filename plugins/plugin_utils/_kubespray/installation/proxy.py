@@ -12,6 +12,8 @@ from __future__ import annotations
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
+from ..._text.mask import Mask
+
 _VARIABLES = ("http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY")
 WANTED = "http://[USER:PASSWORD@]HOST:PORT"
 
@@ -37,11 +39,7 @@ def redacted(value: Any, hidden: set[str]) -> Any:
         return {key: redacted(each, hidden) for key, each in value.items()}
     if isinstance(value, (list, tuple)):
         return [redacted(each, hidden) for each in value]
-    if isinstance(value, str):
-        # Longest first: one secret can contain another.
-        for secret in sorted(hidden, key=len, reverse=True):
-            value = value.replace(secret, "********")
-    return value
+    return Mask(hidden)(value) if hidden and isinstance(value, str) else value
 
 
 def secrets(proxy: str) -> set[str]:

@@ -21,6 +21,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.settings impo
     is_collected,
     is_exact,
 )
+from ansible_collections.k8n.cluster.plugins.module_utils._secret_names import BROAD
 
 from ..._text import secrets
 from ..index.parsing import words_of
@@ -51,7 +52,7 @@ _OF_KUBEADM = re.compile(
     r"|--(experimental-)?watch-progress-notify-interval=5s|--listen-metrics-urls=http://(127\.0\.0\.1|\[::1\]):2381"
 )
 # The names whose values are hidden in addition to the usual ones, because these files can be of any format.
-_MAY_BE_SECRET = re.compile(r"^env\.|auth|key|(^|\.)$", re.IGNORECASE)
+_MAY_BE_SECRET = re.compile(rf"^env\.|auth|(^|\.)$|{BROAD.pattern}", re.IGNORECASE)
 
 
 class Edit(NamedTuple):

@@ -15,10 +15,10 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ..._ansible.templates import trusted
+from ..._text.versions import version
 from ..collection import unreadable
 from ..contract.declared import ADDONS_WITH_IMAGES, Role
 from . import files
-from .prerequisites import version
 from .values import Values
 
 IMAGE_LINE = re.compile(r"^[ -]*image: *(\S.*?) *$", re.MULTILINE)

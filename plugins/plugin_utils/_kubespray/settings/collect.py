@@ -13,6 +13,7 @@ from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ..._text.versions import version
 from ..collection import Kubespray
 from ..contract.declared import File
 from . import (
@@ -132,11 +133,8 @@ def _architectures(values: Values, version: str | None) -> list[str] | None:
     ]
 
 
-def _at_least(version: str | None, wanted: tuple[int, int]) -> bool | None:
-    try:
-        return tuple(int(part) for part in str(version).split(".")[:2]) >= wanted
-    except ValueError:
-        return None
+def _at_least(given: str | None, wanted: tuple[int, int]) -> bool | None:
+    return found >= wanted if (found := version(given)) else None
 
 
 def _fails_cgroup_v1(values: Values, version: str | None) -> bool | None:

@@ -10,8 +10,9 @@
 from __future__ import annotations
 
 import json
-import re
 from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._secret_names import BROAD
 
 from ..._text import secrets
 from ..._text.outside import show
@@ -21,13 +22,6 @@ from .unread import words_of_templates
 _MAX_LENGTH = 2000
 # A template that uses one of these names can read arbitrary data.
 _INDIRECT = frozenset({"lookup", "query", "q", "vars", "hostvars", "unvault"})
-# Matches text that may be sensitive. It is broader than secrets.in_name(), because a false match here only hides a
-# value.
-_SENSITIVE = re.compile(
-    r"(?<!_in_ssl_)key(?!cloak)|psk|bgppeers|webhook\w*_url|"
-    r"auth(?:\b|_?[\"=:])|authorization\b(?!-)|bearer |basic |-----BEGIN|\w:\S+@",
-    re.IGNORECASE,
-)
 
 
 def references(chosen: Chosen, host: str, raw: object) -> dict[str, Any]:
@@ -73,6 +67,6 @@ def value(chosen: Chosen, host: str, name: str, default: bool = False) -> str | 
     words = " ".join(
         [name, *(each for each in used if used[each] is not None), text.replace('"secrets"', "")]
     )
-    if len(text) > _MAX_LENGTH or secrets.in_name(words) or _SENSITIVE.search(words):
+    if len(text) > _MAX_LENGTH or BROAD.search(words):
         return None
     return text if secrets.masked(text) == text else None

@@ -10,9 +10,10 @@
 from __future__ import annotations
 
 import ipaddress
-import re
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
+
+from ..._text.versions import version
 
 if TYPE_CHECKING:
     from .values import Values
@@ -53,11 +54,6 @@ Bound = tuple[int, int]
 def read(values: Values) -> list[dict[str, Any]]:
     """Return what the chosen settings require of a host, in the format that the module kubespray_settings returns."""
     return [*_network_plugin(values), *_control_plane(values), *_software(values)]
-
-
-def version(value: object) -> tuple[int, ...]:
-    """Return (major, minor), or an empty tuple if the value contains no number."""
-    return tuple(map(int, re.findall(r"[0-9]{1,9}", str(value))[:2]))
 
 
 def address_range(text: str) -> tuple[Bound, Bound] | None:

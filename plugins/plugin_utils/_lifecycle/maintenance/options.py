@@ -108,8 +108,12 @@ class _Variables:
         return int(self.text(name, str(default), pattern, f"an integer such as {default}"))
 
     def flag(self, name: str, default: bool) -> bool:
-        pattern = "(?i)true|false|yes|no|on|off|1|0"
-        return bool(boolean(self.text(name, str(default), pattern, "true or false")))
+        value = self._get(name)
+        try:
+            return default if value is None else bool(boolean(value))
+        except TypeError:
+            self._errors.append(f"{name} is {show(value)}; expected true or false.")
+            return default
 
 
 def search_path() -> list[Path]:

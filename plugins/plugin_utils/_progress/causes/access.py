@@ -18,63 +18,6 @@ from .model import BECOME, Known, playbook
 
 TABLE = (
     Known(
-        r"Host key verification failed|REMOTE HOST IDENTIFICATION HAS CHANGED",
-        "The SSH host key is missing from known_hosts, or has changed.",
-        Fix(
-            "Compare the fingerprint at the host's console, then update known_hosts. If the error appears only in"
-            " the middle of a run, move your SSH options from the environment to ansible_ssh_common_args in the"
-            " inventory.",
-            [
-                playbook(
-                    "init -e k8n_dir=. -e k8n_trust_host_keys=true",
-                    purpose="To add new keys to a cluster directory and list changed ones",
-                )
-            ],
-        ),
-    ),
-    Known(
-        r"UNPROTECTED PRIVATE KEY FILE",
-        "SSH ignored the private key because other users can read it.",
-        "Set the mode of the key file named above to 0600.",
-    ),
-    Known(
-        r"you must install the sshpass",
-        "SSH password authentication needs sshpass on the control node.",
-        "Install the sshpass package, or use an SSH key.",
-    ),
-    Known(
-        r"Permission denied \((publickey|password|keyboard|gssapi|hostbased)|Failed to authenticate:"
-        r"|Too many authentication failures|Invalid/incorrect password",
-        "The host rejected the SSH credentials.",
-        "Pass the user with -u (or ansible_user), and either the key with --private-key or the password with"
-        " -k.",
-    ),
-    Known(
-        r"Connection closed by UNKNOWN port 65535",
-        "The connection through the jump host failed. Its SSH host key may be missing from known_hosts.",
-        "Log in to the jump host by hand. In a cluster directory, k8n.cluster.init with -e k8n_trust_host_keys=true"
-        " adds its key.",
-    ),
-    Known(
-        r"Session open refused by peer|kex_exchange_identification|banner exchange|via ssh(."
-        r"|\n)*Connection reset by peer",
-        "The SSH connection was dropped, either by sshd's MaxSessions or MaxStartups limit (10 by default) or"
-        " by a device in between.",
-        "Use fewer forks (-f 5), or raise the limits with prepare_sshd_max_sessions and"
-        " prepare_sshd_max_startups.",
-    ),
-    Known(
-        r"ssh: Could not resolve hostname",
-        "The control node cannot resolve the host's name.",
-        "Correct the name, or set ansible_host to the host's IP address.",
-    ),
-    Known(
-        r"ssh: connect to host .*(timed out|No route to host|Connection refused|Network is unreachable)",
-        "SSH cannot connect to this address and port.",
-        "Check ansible_host and ansible_port, that the host and its sshd are running, and any firewall in"
-        " between.",
-    ),
-    Known(
         r"waiting for privilege escalation prompt",
         "sudo took longer than Ansible's timeout. Usually the host cannot resolve its own name, so sudo waits"
         " for DNS.",

@@ -76,43 +76,6 @@ ETCD_HEALTHY = (
 DRAIN = "Drain node", f"{KUBESPRAY}/roles/upgrade/pre-upgrade/tasks/main.yml:1"
 # Each row has a message, a task name, a task path and the start of the expected explanation.
 REAL = (
-    (
-        f"{SSH}No ED25519 host key is known for 10.94.1.2 and you have requested strict checking.\n"
-        "Host key verification failed.",
-        *ANY,
-        "The SSH host key",
-    ),
-    (
-        f"{SSH}admin@10.94.1.2: Permission denied (publickey,password).",
-        *ANY,
-        "The host rejected",
-    ),
-    (
-        f"{SSH}mux_client_request_session: session request failed: Session open refused by peer",
-        *ANY,
-        "The SSH connection was dropped",
-    ),
-    (
-        f"{SSH}kex_exchange_identification: Connection closed\r\nConnection closed by UNKNOWN port 65535",
-        *ANY,
-        "The connection through the jump host failed",
-    ),
-    (
-        f"{SSH}kex_exchange_identification: Connection closed by remote host",
-        *ANY,
-        "The SSH connection was dropped",
-    ),
-    (
-        f"{SSH}ssh: connect to host 10.94.1.2 port 22: Connection refused",
-        *ANY,
-        "SSH cannot connect",
-    ),
-    (f"{SSH}ssh: connect to host 10.94.1.2 port 22: No route to host", *ANY, "SSH cannot connect"),
-    (
-        f"{SSH}ssh: Could not resolve hostname node7: Name or service not known",
-        *ANY,
-        "The control node cannot resolve",
-    ),
     ("Timeout (12s) waiting for privilege escalation prompt: ", *ANY, "sudo took longer"),
     ("Missing sudo password", *ANY, "sudo asks for a password"),
     ("MODULE FAILURE\nsudo: a password is required", *ANY, "sudo asks for a password"),
@@ -242,8 +205,6 @@ REAL = (
         "A download task failed, and Kubespray hides",
     ),
     # The following messages are shortened to the part that identifies the cause.
-    ("WARNING: UNPROTECTED PRIVATE KEY FILE!\nPermission denied (publickey).", *ANY, "SSH ignored"),
-    ("you must install the sshpass program", *ANY, "SSH password"),
     ("'dict object' has no attribute '1.99.0'", *DEFAULTS, "This Kubespray has no checksum"),
     ("Source '/tmp/releases/cni.tgz' does not exist", *CALICO, "A file from"),
     ("Failed to download: No space left on device", *DOWNLOAD, "A file system"),
@@ -423,6 +384,23 @@ def test_etcd_not_yet_installed_is_the_only_failure_labelled_as_expected() -> No
     assert [known.meaning for known in TABLE if known.normal] == ["etcd is not installed yet."]
 
 
-def test_fix_for_an_unknown_ssh_host_key_reruns_init_with_trust_host_keys() -> None:
-    (known,) = explain(REAL[0][0], *ANY)
-    assert known.fix.endswith("k8n.cluster.init -e k8n_dir=. -e k8n_trust_host_keys=true")
+@pytest.mark.parametrize(
+    ("error", "advice"),
+    [
+        ("Host key verification failed.", "ssh 10.94.1.2"),
+        ("admin@10.94.1.2: Permission denied (publickey,password).", "ssh-copy-id admin@10.94.1.2"),
+        (
+            "Host key verification failed.",
+            "k8n.cluster.init -e k8n_dir=. -e k8n_trust_host_keys=true",
+        ),
+        ("Permissions 0644 for '/k' are too open.\nPermission denied (publickey).", "chmod 600"),
+        ("you must install the sshpass program", "Install sshpass"),
+        ("session request failed: Session open refused by peer", "MaxSessions"),
+        ("kex_exchange_identification: Connection closed by remote host", "MaxStartups"),
+        ("Connection closed by UNKNOWN port 65535", "jump host's key"),
+        ("ssh: connect to host 10.94.1.2 port 22: Connection refused", "Start sshd"),
+    ],
+)
+def test_ssh_failure_gets_the_advice_that_preflight_gives(error: str, advice: str) -> None:
+    (known,) = explain(f"{SSH}{error}", *ANY, "10.94.1.2", "admin")
+    assert advice in known.fix

@@ -28,7 +28,12 @@ def result(host: str, values: dict[str, Any], name: str = "Run it", **fields: An
         get_name=lambda: name,
         get_path=lambda: "/p/site.yml:7",
     )
-    return Made(_task=task, _host=Made(get_name=lambda: host), _result=values, _task_fields=fields)
+    return Made(
+        _task=task,
+        _host=Made(get_name=lambda: host, name=host, vars={}),
+        _result=values,
+        _task_fields=fields,
+    )
 
 
 @pytest.fixture
@@ -89,15 +94,15 @@ def test_identical_failure_on_another_host_is_printed_as_one_line(
 
 def test_explanation_is_printed_once_per_task(report: Report, out: Said) -> None:
     for host in ("node1", "node2"):
-        report.unreachable(
-            result(host, {"msg": f"ssh: connect to host {host}: Connection refused"}), host
+        error = (
+            f"Failed to connect to the host via ssh: ssh: connect to host {host}: No route to host"
         )
+        report.unreachable(result(host, {"msg": error}), host)
     assert out[1] == (
         "plain",
-        "        means: SSH cannot connect to this address and port.\n"
-        "        fix: Check ansible_host and ansible_port, that the\n"
-        "        host and its sshd are running, and any firewall in\n"
-        "        between.",
+        "        means: The SSH connection failed.\n"
+        "        fix: Check that the host is up and its address is\n"
+        "        correct, then the routes and firewalls in between.",
     )
     assert [color for color, _text in out] == ["unreachable", "plain", "unreachable"]
 

@@ -122,7 +122,7 @@ def failure(directory, **sources):
 def test_failed_download_hides_credentials_and_leaves_nothing(tmp_path, programs):
     program(programs / "uv", 'echo "$https_proxy https://me:t0ken@mirror.example/a"; exit 2')
     text = failure(tmp_path, proxy="http://user:s3cret@proxy.example:3128")
-    assert "uv exited with status 2.\n  | ******** https://HIDDEN@mirror.example/a\n" in text
+    assert "uv exited with status 2.\n  | HIDDEN https://HIDDEN@mirror.example/a\n" in text
     assert not (tmp_path / pythons.HOME).exists()
 
 
