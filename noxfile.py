@@ -106,7 +106,14 @@ def add_sanity(name: str, core: str, scope: str, *options: str) -> None:
     antsibull_nox.add_ansible_test_session(
         name=f"sanity-{name}",
         description=f"ansible-test sanity on ansible-core {core}: {scope}",
-        ansible_test_params=["sanity", *options, "--color", "no", "--requirements"],
+        # An internal action has no module that would only document it.
+        ansible_test_params=[
+            "sanity",
+            *options,
+            "--skip-test=action-plugin-docs",
+            "--color=no",
+            "--requirements",
+        ],
         default=False,
         ansible_core_version=core,
         ansible_core_source="pypi",

@@ -6,8 +6,6 @@ offline: true
 skip_list:
   # The building blocks are in plugins/*/__internal/SUBJECT, so that ansible-doc does not list them.
   - fqcn[deep]
-  # Tasks call them by their released names, which redirect there and which the progress callback recognizes.
-  - fqcn[canonical]
 exclude_paths:
   - .cache/
   - .lab/
@@ -19,6 +17,3 @@ exclude_paths:
   - examples/repository/inventory/group_vars/all/vault.yml
   # Recorded output of that release.
   - tests/unit/released/directory-0.3.0/
-  # They keep the released return value `values`, whose name ansible-test rejects from 2.21 on.
-  - tests/sanity/ignore-2.21.txt
-  - tests/sanity/ignore-2.22.txt

@@ -26,8 +26,6 @@ ROOT = Path(__file__).resolve().parent.parent
 REFERENCE = ROOT / "docs" / "reference.md"
 PLAYBOOK_INDEX = ROOT / "playbooks" / "README.md"
 SCHEMA = ROOT / "docs" / "preflight.schema.json"
-# All other modules, and all lookups, are building blocks.
-USER_MODULES = ("hostname_check", "node_probe", "quorum", "ssh_latency", "sudo_check")
 _PLACES = re.compile(r'(?<="place": \{"enum": )\[.*?\]')
 
 
@@ -60,7 +58,6 @@ def checks() -> str:
     for check in sorted(registry.values(), key=lambda each: (each.stage, each.id)):
         notes = ["prepare fixes it"] if check.fixed_by_prepare else []
         notes += ["Kubespray asserts it"] if check.kubespray else []
-        notes += [f"deprecated id `{name}`" for name in check.formerly]
         rows[check.place].append((f"`{check.id}`", check.severity, check.title, ", ".join(notes)))
     header = ("Id", "Severity", "Passes if", "Notes")
     return "\n\n".join(
@@ -93,24 +90,12 @@ def variables() -> str:
 
 
 def plugins() -> str:
-    """The plugins for users, then the building blocks that have a released name."""
-    public: list[Sequence[str]] = []
-    blocks: dict[str, list[str]] = {}
-    for kind in ("inventory", "callback", "lookup", "modules"):
-        for path in sorted((ROOT / "plugins" / kind).glob("[!_]*.py")):
-            if is_for_users(path):
-                public.append((f"`{path.stem}`", kind.rstrip("s"), _short_description(path)))
-            else:
-                blocks.setdefault(kind.rstrip("s"), []).append(f"`{path.stem}`")
-    routes = yaml.safe_load((ROOT / "meta" / "runtime.yml").read_bytes())["plugin_routing"]
-    blocks["module"] = [f"`{name}`" for name in sorted(routes["modules"])]
-    rows = [(kind, ", ".join(names)) for kind, names in blocks.items()]
-    header = ("Name", "Type", "Purpose")
-    return (
-        f"{_table(header, public)}\n\n### Building blocks\n\n"
-        "The playbooks call these, and supply their inputs and safety checks. You should not need to call them.\n\n"
-        f"{_table(('Type', 'Names'), rows)}"
-    )
+    rows = [
+        (f"`{path.stem}`", kind.rstrip("s"), _short_description(path))
+        for kind in ("inventory", "callback", "modules")
+        for path in sorted((ROOT / "plugins" / kind).glob("[!_]*.py"))
+    ]
+    return _table(("Name", "Type", "Purpose"), rows)
 
 
 def playbook_index() -> str:
@@ -124,10 +109,6 @@ def playbook_index() -> str:
         f"{license_header}\n<!-- Generated from docs/reference.md by `make docs`. -->\n\n"
         f"# Playbooks\n{section}"
     )
-
-
-def is_for_users(plugin: Path) -> bool:
-    return plugin.parent.name in ("inventory", "callback") or plugin.stem in USER_MODULES
 
 
 def _short_description(path: Path) -> str:

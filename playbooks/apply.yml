@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Check the command line before any host is contacted
-  ansible.builtin.import_playbook: k8n.cluster.check_kubespray
+  ansible.builtin.import_playbook: k8n.cluster.__internal.check_kubespray
 
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: __internal/bastion.yml
@@ -42,13 +42,13 @@
     __k8n_plan: {}
   tasks:
     - name: Run the planned steps
-      k8n.cluster.cluster_apply:
+      k8n.cluster.__internal.changes.cluster_apply:
         path: "{{ __k8n_plan.path if __k8n_plan.go | default(false) else '' }}"
       run_once: true
       register: k8n_apply_result
 
     - name: Take a snapshot of the changed cluster
-      k8n.cluster.closing_snapshot:
+      k8n.cluster.__internal.backup.closing_snapshot:
         operation: apply
         force: "{{ k8n_apply_result is changed }}"
         # Delete old snapshots only if no step of the plan took one. Otherwise the rotation could delete a snapshot from
@@ -57,4 +57,4 @@
       run_once: true
 
 - name: Unlock the cluster
-  ansible.builtin.import_playbook: k8n.cluster.unlock
+  ansible.builtin.import_playbook: k8n.cluster.__internal.unlock

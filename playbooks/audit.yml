@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Check the command line and the installed Kubespray
-  ansible.builtin.import_playbook: k8n.cluster.check_kubespray
+  ansible.builtin.import_playbook: k8n.cluster.__internal.check_kubespray
   vars:
     _k8n_read_only: true
 
@@ -33,13 +33,13 @@
         gather_subset: ["!all", network, hardware]
 
     - name: Read Kubespray's own checks
-      k8n.cluster.kubespray_assertions:
+      k8n.cluster.__internal.kubespray.kubespray_assertions:
         playbook: "{{ _k8n_audited }}"
       register: __k8n_plan
       run_once: true
 
     - name: Run Kubespray's command-based checks
-      k8n.cluster.kubespray_commands:
+      k8n.cluster.__internal.kubespray.kubespray_commands:
         requests: "{{ __k8n_plan.requests[inventory_hostname] }}"
       register: __k8n_commands
       when: inventory_hostname in (__k8n_plan.requests | default({}))
@@ -47,7 +47,8 @@
     # A run on one batch of hosts (k8n_batch) saves its results with keep.yml, and a normal run evaluates them. Choosing
     # the file name, instead of using `when`, avoids skipped tasks in every run.
     - name: Evaluate the host results (k8n.cluster.merge does this for batches)
-      ansible.builtin.import_tasks: "tasks/{{ 'keep' if k8n_batch | default(false) | bool else 'decide' }}.yml"
+      ansible.builtin.import_tasks: >-
+        __internal/tasks/{{ 'keep' if k8n_batch | default(false) | bool else 'decide' }}.yml
       vars:
         _k8n_kept: {commands: __k8n_commands}
         _k8n_measured: __k8n_commands

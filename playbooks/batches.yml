@@ -12,7 +12,7 @@
   become: false
   tasks:
     - name: Validate the inventory and the host selection
-      ansible.builtin.import_tasks: tasks/inventory.yml
+      ansible.builtin.import_tasks: __internal/tasks/inventory.yml
 
     - name: List the hosts of each batch
       k8n.cluster.batches:

@@ -16,7 +16,7 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
     - name: Validate the inventory
-      k8n.cluster.inventory_check:
+      k8n.cluster.__internal.preflight.inventory_check:
         read_only: true
 
     - name: Download what the bundle is missing

@@ -15,7 +15,7 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
     - name: Validate the inventory
-      k8n.cluster.inventory_check:
+      k8n.cluster.__internal.preflight.inventory_check:
       register: __k8n_inventory
 
     - name: Serve the bundle and point Kubespray to it

@@ -5,7 +5,7 @@
 # Our plays run earlier, so create the groups here. Unlike Kubespray's group_by, this includes the hosts outside
 # --limit, whose variables we also read. If no group is missing, this play has no hosts.
 - name: Create the groups that Kubespray creates
-  hosts: "{{ 'all:localhost' if query('k8n.cluster.kubespray_groups') else 'all:!all' }}"
+  hosts: "{{ 'all:localhost' if query('k8n.cluster.__internal.kubespray_groups') else 'all:!all' }}"
   gather_facts: false
   become: false
   any_errors_fatal: true
@@ -16,5 +16,5 @@
       ansible.builtin.add_host:
         name: "{{ item.host }}"
         groups: "{{ item.groups }}"
-      loop: "{{ query('k8n.cluster.kubespray_groups') }}"
+      loop: "{{ query('k8n.cluster.__internal.kubespray_groups') }}"
       changed_when: false

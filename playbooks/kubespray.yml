@@ -36,12 +36,12 @@
     _k8n_others: "{{ (_k8n_core + _k8n_witnesses) | reject('in', ansible_play_hosts) | list }}"
   tasks:
     - name: Inspect the hosts of this run
-      ansible.builtin.import_tasks: tasks/installed.yml
+      ansible.builtin.import_tasks: __internal/tasks/installed.yml
       vars:
         _k8n_read_data: false
 
     - name: Inspect the hosts outside --limit
-      k8n.cluster.restore_probe:
+      k8n.cluster.__internal.backup.restore_probe:
         bin_dir: "{{ hostvars[item].bin_dir | default(omit) }}"
         kube_config_dir: "{{ _k8n_config }}"
         kube_cert_dir: "{{ hostvars[item].kube_cert_dir | default(_k8n_config ~ '/ssl') }}"
@@ -57,7 +57,7 @@
       register: __k8n_outside
 
     - name: Refuse to replace the keys or etcd
-      k8n.cluster.identity_guard:
+      k8n.cluster.__internal.guards.identity_guard:
         probes: __k8n_installed
         others: "{{ dict(_k8n_others | zip(__k8n_outside.results | default([]))) }}"
       run_once: true
@@ -77,7 +77,7 @@
   tags: [always]
   tasks:
     - name: Read the settings of the live API servers
-      k8n.cluster.kubeadm_state:
+      k8n.cluster.__internal.kubespray.kubeadm_state:
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
         kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
@@ -85,14 +85,14 @@
       register: __k8n_kubeadm
 
     - name: Refuse unconfirmed changes
-      k8n.cluster.change_guard:
+      k8n.cluster.__internal.guards.change_guard:
         states: __k8n_kubeadm
       run_once: true
       ignore_errors: false
       any_errors_fatal: true
 
 - name: Check that all hosts were inspected
-  ansible.builtin.import_playbook: parts/all_hosts.yml
+  ansible.builtin.import_playbook: __internal/all_hosts.yml
 
 # Uses the same host and tags as the Kubespray task that deletes cert-manager's namespace, so that with any --limit or
 # --tags this guard runs whenever that task does.
@@ -108,7 +108,7 @@
   tags: [apps, cert-manager, ingress-controller, upgrade]
   tasks:
     - name: Refuse to delete the namespace
-      k8n.cluster.namespace_guard:
+      k8n.cluster.__internal.guards.namespace_guard:
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
 
@@ -124,7 +124,7 @@
   tags: [container-engine, validate-container-engine]
   tasks:
     - name: Refuse to uninstall it
-      k8n.cluster.runtime_guard:
+      k8n.cluster.__internal.guards.runtime_guard:
         container_manager: "{{ container_manager | default(omit) }}"
         runc_package_name: "{{ runc_package_name | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
@@ -134,7 +134,7 @@
       register: __k8n_runtime
 
     - name: Test the drain that precedes the uninstallation
-      ansible.builtin.include_tasks: tasks/try_drain.yml
+      ansible.builtin.include_tasks: __internal/tasks/try_drain.yml
       when: __k8n_runtime.drains | default(false) is truthy and groups.kube_control_plane | default([]) | length > 0
 
 # If kubelet.env exists, Kubespray assumes that the kubelet is installed, and restarts it when resolv.conf changes. The
@@ -179,7 +179,7 @@
     # kubeadm reset has --skip-phases if Kubespray manages etcd, because it would otherwise empty /var/lib/etcd of a
     # running member.
     - name: Stop if kubeadm was interrupted
-      k8n.cluster.fail_with_fix:
+      k8n.cluster.__internal.guards.fail_with_fix:
         msg: >-
           kubeadm {{ 'join' if 'half_joined' in __k8n_kubeadm else 'init' }} was interrupted on {{ inventory_hostname }}
           in an earlier run, and Kubespray does not run it again. Reset the host, then run the playbook again.
@@ -274,7 +274,7 @@
     __k8n_installed: {}
   tasks:
     - name: Copy it from the cluster
-      ansible.builtin.include_tasks: tasks/discovery_file.yml
+      ansible.builtin.include_tasks: __internal/tasks/discovery_file.yml
       when:
         - "'discovery_file_not_read' in __k8n_audit.faults.ids"
         - inventory_hostname != ansible_play_hosts[0]
@@ -304,7 +304,7 @@
          | selectattr('key_files', 'contains', 'ca-key.pem') | list | length > 0 }}
   tasks:
     - name: Render them if --limit excludes the first etcd host
-      k8n.cluster.etcd_signing_files:
+      k8n.cluster.__internal.kubespray.etcd_signing_files:
       when: _k8n_has_ca | bool
       run_once: true
       register: __k8n_signing
@@ -349,7 +349,7 @@
     k8n_playbook: cluster
   tasks:
     - name: Check and fetch the files and images
-      k8n.cluster.download_probe:
+      k8n.cluster.__internal.kubespray.download_probe:
         fetch: true
       register: __k8n_downloads
 
@@ -382,7 +382,7 @@
   tags: [argument-guard, control-plane, kubelet, node]
   tasks:
     - name: Try them on the downloaded binaries
-      k8n.cluster.argument_guard:
+      k8n.cluster.__internal.guards.argument_guard:
         bin_dir: "{{ bin_dir | default(omit) }}"
 
 # Remove from kubeadm's ConfigMaps the component arguments that the inventory no longer sets. Otherwise kubeadm upgrade
@@ -396,7 +396,7 @@
   tags: [control-plane]
   tasks:
     - name: Update kubeadm's ConfigMaps
-      k8n.cluster.stored_arguments:
+      k8n.cluster.__internal.upgrade.stored_arguments:
 
 - name: Protect the workloads during an upgrade
   hosts: >-
@@ -412,15 +412,15 @@
     _k8n_gate: "{{ __k8n_roll.gate }}"
   tasks:
     - name: Read the options of the roll
-      k8n.cluster.roll_settings:
+      k8n.cluster.__internal.upgrade.roll_settings:
       run_once: true
       register: __k8n_roll
 
     - name: Wait for the workloads that an interrupted run has evicted
-      ansible.builtin.import_tasks: tasks/await_workloads.yml
+      ansible.builtin.import_tasks: __internal/tasks/await_workloads.yml
 
     - name: Note the workloads
-      ansible.builtin.import_tasks: tasks/record_workloads.yml
+      ansible.builtin.import_tasks: __internal/tasks/record_workloads.yml
 
     - name: Give pods their own grace period, and wait after each node
       ansible.builtin.set_fact:
@@ -430,15 +430,15 @@
         __k8n_upgraded: false
 
 - name: Check that all hosts have passed the guards
-  ansible.builtin.import_playbook: parts/all_hosts.yml
+  ansible.builtin.import_playbook: __internal/all_hosts.yml
 
 # The playbook name is resolved at parse time. If Kubespray is missing or unusable, the lookup returns check_kubespray
 # as a placeholder, and an earlier play stops the run with the real error. If --tags or --limit may be meant for the
 # user's other plays, kubespray_if_selected.yml decides at run time.
 - name: Run Kubespray
   ansible.builtin.import_playbook: >-
-    {{ 'parts/kubespray_if_selected.yml' if not lookup('k8n.cluster.__internal.selected', import_tags=false)
-       else lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster')) }}
+    {{ '__internal/kubespray_if_selected.yml' if not lookup('k8n.cluster.__internal.selected', import_tags=false)
+       else lookup('k8n.cluster.__internal.kubespray_playbook', k8n_playbook | default('cluster')) }}
   when: __k8n_skip | length == 0 or not lookup('k8n.cluster.__internal.skipped', __k8n_skip)
   vars:
     ignore_assert_errors: "{{ __k8n_ignore_assert_errors }}"
@@ -449,7 +449,7 @@
 
 # Some plays of Kubespray continue without a host in any case. No later play may record that host as deployed.
 - name: Check that Kubespray has run on all hosts
-  ansible.builtin.import_playbook: parts/all_hosts.yml
+  ansible.builtin.import_playbook: __internal/all_hosts.yml
 
 - name: Enable the downloads again for later plays
   hosts: >-
@@ -484,11 +484,11 @@
   tags: [reset, dns]
   tasks:
     - name: Clean up the resolver
-      ansible.builtin.import_tasks: tasks/reset_dns.yml
+      ansible.builtin.import_tasks: __internal/tasks/reset_dns.yml
 
     - name: Clean up kube-proxy's rules
-      ansible.builtin.import_tasks: tasks/reset_proxy.yml
+      ansible.builtin.import_tasks: __internal/tasks/reset_proxy.yml
 
 - name: Unlock the cluster
-  ansible.builtin.import_playbook: k8n.cluster.unlock
+  ansible.builtin.import_playbook: k8n.cluster.__internal.unlock
   tags: [always]

@@ -12,10 +12,10 @@
   tags: [always, preflight, verify]
   tasks:
     - name: Validate the inventory and the host selection
-      ansible.builtin.import_tasks: tasks/inventory.yml
+      ansible.builtin.import_tasks: __internal/tasks/inventory.yml
 
     - name: Read the batch reports
-      k8n.cluster.batch_reports:
+      k8n.cluster.__internal.batches.batch_reports:
         # Read the variable from localhost, so that a fact returned by an untrusted host cannot override the directory.
         src: "{{ hostvars['localhost'].k8n_batches_dir | default('batches') }}"
       register: __k8n_parts
@@ -33,7 +33,7 @@
       run_once: true
 
 - name: Configure SSH access to the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+  ansible.builtin.import_playbook: k8n.cluster.__internal.reach
 
 # Only one of the next three plays has hosts, depending on whether the batches ran preflight, verify or audit.
 # This play prints the preflight report from the results that the batches collected.
@@ -50,10 +50,10 @@
   tags: [always, preflight]
   tasks:
     - name: Load the check settings
-      ansible.builtin.import_tasks: tasks/wanted.yml
+      ansible.builtin.import_tasks: __internal/tasks/wanted.yml
 
     - name: Report the findings
-      ansible.builtin.import_tasks: tasks/report.yml
+      ansible.builtin.import_tasks: __internal/tasks/report.yml
       vars:
         _k8n_fixed_by_prepare: {}
         _k8n_probes: __k8n_parts.probes
@@ -85,7 +85,7 @@
     _k8n_asked_since: "{{ hostvars['localhost'].__k8n_batches.asked_since }}"
   tasks:
     - name: Evaluate the host results
-      ansible.builtin.import_tasks: tasks/judge.yml
+      ansible.builtin.import_tasks: __internal/tasks/judge.yml
 
 # If the batches ran audit, evaluates Kubespray's checks from the results that they collected. The hosts' facts come
 # from the fact cache that all batches share.
@@ -104,7 +104,7 @@
     __k8n_preflight: {}
   tasks:
     - name: Evaluate the host results
-      ansible.builtin.import_tasks: tasks/decide.yml
+      ansible.builtin.import_tasks: __internal/tasks/decide.yml
       vars:
         _k8n_measured: __k8n_parts.commands
         _k8n_unmeasured: ""

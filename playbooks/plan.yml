@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Check the command line and the installed Kubespray
-  ansible.builtin.import_playbook: k8n.cluster.check_kubespray
+  ansible.builtin.import_playbook: k8n.cluster.__internal.check_kubespray
   vars:
     _k8n_read_only: true
 
@@ -23,10 +23,10 @@
     k8n_apply: false  # As in the next play.
   tasks:
     - name: Query each host
-      ansible.builtin.import_tasks: tasks/ask.yml
+      ansible.builtin.import_tasks: __internal/tasks/ask.yml
 
     - name: Look for a second container runtime
-      k8n.cluster.runtime_guard:
+      k8n.cluster.__internal.guards.runtime_guard:
         inspect_only: true
         container_manager: "{{ container_manager | default(omit) }}"
         runc_package_name: "{{ runc_package_name | default(omit) }}"
@@ -65,19 +65,19 @@
          | difference([] if __k8n_deployed.upgrade | default(false) else _k8n_cluster) }}
   tasks:
     - name: Read the current cluster state
-      k8n.cluster.cluster_check:
+      k8n.cluster.__internal.verify.cluster_check:
         probes: "{{ _k8n_probes }}"
         left_out: "{{ _k8n_left_out }}"
       run_once: true
       register: __k8n_cluster
 
     - name: Read the versions and settings that Kubespray would install
-      k8n.cluster.kubespray_settings:
+      k8n.cluster.__internal.kubespray.kubespray_settings:
       run_once: true
       register: __k8n_settings
 
     - name: Compare the inventory with the running cluster
-      k8n.cluster.deployed_check:
+      k8n.cluster.__internal.verify.deployed_check:
         probes: "{{ dict(_k8n_asked | zip(_k8n_asked | map('extract', hostvars, '__k8n_kubeadm'))) }}"
         installed: "{{ '__k8n_cluster_probe' if _k8n_asked else {} }}"
         settings: __k8n_settings
@@ -87,7 +87,7 @@
       register: __k8n_deployed
 
     - name: Predict the effects of draining the nodes
-      k8n.cluster.drain_forecast:
+      k8n.cluster.__internal.maintenance.drain_forecast:
         nodes: "{{ _k8n_drained }}"
         # Pass the pod selectors only for an upgrade, because Kubespray ignores drain_pod_selector when it removes a
         # node.
@@ -110,7 +110,7 @@
       register: __k8n_forecast
 
     - name: List the deprecated APIs in use
-      k8n.cluster.deprecated_apis:
+      k8n.cluster.__internal.upgrade.deprecated_apis:
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
       become: true
@@ -122,12 +122,12 @@
       register: __k8n_apis
 
     - name: Compare the settings with the running components
-      ansible.builtin.import_tasks: tasks/observe.yml
+      ansible.builtin.import_tasks: __internal/tasks/observe.yml
       vars:
         _k8n_stage: plan
 
     - name: Compute and show the plan
-      k8n.cluster.cluster_plan:
+      k8n.cluster.__internal.changes.cluster_plan:
         expected: __k8n_expected
         observed: __k8n_observed
         apis: __k8n_apis

@@ -13,7 +13,7 @@
   tags: [always, preflight]
   tasks:
     - name: Validate the inventory and the host selection
-      ansible.builtin.import_tasks: tasks/inventory.yml
+      ansible.builtin.import_tasks: __internal/tasks/inventory.yml
 
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: __internal/bastion.yml

@@ -12,7 +12,7 @@
   any_errors_fatal: true
   tasks:
     - name: Validate the inventory and the host selection
-      k8n.cluster.inventory_check:
+      k8n.cluster.__internal.preflight.inventory_check:
         # Do not require a control plane group, because new workers may be prepared from a separate inventory before
         # they join.
         control_plane: false
@@ -30,4 +30,4 @@
   ansible.builtin.import_playbook: __internal/prepare.yml
 
 - name: Unlock the cluster
-  ansible.builtin.import_playbook: k8n.cluster.unlock
+  ansible.builtin.import_playbook: k8n.cluster.__internal.unlock

@@ -15,12 +15,12 @@
   any_errors_fatal: true
   tasks:
     - name: Validate the inventory and the host selection
-      k8n.cluster.inventory_check:
+      k8n.cluster.__internal.preflight.inventory_check:
         all_hosts: true
       run_once: true
 
 - name: Configure SSH access and lock the cluster
-  ansible.builtin.import_playbook: k8n.cluster.lock
+  ansible.builtin.import_playbook: k8n.cluster.__internal.reach_and_lock
 
 # Runs first: a kubelet with an expired certificate does not start, and so cannot start an API server. The procedure
 # follows "Troubleshooting kubeadm" in the Kubernetes documentation.
@@ -34,7 +34,7 @@
     _k8n_signer: "{{ groups['kube_control_plane'] | first }}"
   tasks:
     - name: Check whether the kubelet client certificate has expired
-      k8n.cluster.kubelet_login:
+      k8n.cluster.__internal.maintenance.kubelet_login:
       register: __k8n_locked_out
 
     - name: Replace the kubelet client certificate
@@ -61,7 +61,7 @@
           register: __k8n_signed
 
         - name: Install the new certificate for the kubelet
-          k8n.cluster.kubelet_login:
+          k8n.cluster.__internal.maintenance.kubelet_login:
             kubeconfig: "{{ __k8n_signed.stdout | default('') }}"
 
 # One host at a time. The next host starts only after the previous API server responds.
@@ -73,7 +73,7 @@
   any_errors_fatal: true
   tasks:
     - name: Renew the certificates
-      ansible.builtin.import_tasks: tasks/renew.yml
+      ansible.builtin.import_tasks: __internal/tasks/renew.yml
 
     # Wait 30 s, because Kubespray's haproxy on the nodes uses a restarted API server again only after two successful
     # health checks, 15 s apart.
@@ -91,7 +91,7 @@
   become: true
   tasks:
     - name: Renew the certificates
-      ansible.builtin.import_tasks: tasks/renew.yml
+      ansible.builtin.import_tasks: __internal/tasks/renew.yml
 
 - name: Unlock the cluster
-  ansible.builtin.import_playbook: k8n.cluster.unlock
+  ansible.builtin.import_playbook: k8n.cluster.__internal.unlock

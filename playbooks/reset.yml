@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Check the command line and the installed Kubespray
-  ansible.builtin.import_playbook: k8n.cluster.check_kubespray
+  ansible.builtin.import_playbook: k8n.cluster.__internal.check_kubespray
 
 # Asks for confirmation, even with --tags. The plays that reset the hosts run only if this play registered a
 # confirmation.
@@ -14,13 +14,13 @@
   tags: [always]
   tasks:
     - name: Ask for the cluster name as confirmation
-      k8n.cluster.cluster_reset:
+      k8n.cluster.__internal.guards.cluster_reset:
       run_once: true
       any_errors_fatal: true
       register: __k8n_reset
 
 - name: Lock the cluster
-  ansible.builtin.import_playbook: k8n.cluster.lock
+  ansible.builtin.import_playbook: k8n.cluster.__internal.reach_and_lock
   tags: [always]
 
 # If the snapshot fails, nothing is reset: its play has a single host, and Ansible ends a run when all hosts of a play
@@ -45,7 +45,7 @@
     _k8n_audited: reset
 
 - name: Reset the hosts with Kubespray
-  ansible.builtin.import_playbook: "{{ lookup('k8n.cluster.kubespray_playbook', 'reset') }}"
+  ansible.builtin.import_playbook: "{{ lookup('k8n.cluster.__internal.kubespray_playbook', 'reset') }}"
   when:
     - __k8n_reset.confirmed | default(false) is truthy
     - __k8n_skip | length == 0 or not lookup('k8n.cluster.__internal.skipped', __k8n_skip)
@@ -70,11 +70,11 @@
     __k8n_reset: {}
   tasks:
     - name: Clean up the resolver
-      ansible.builtin.import_tasks: tasks/reset_dns.yml
+      ansible.builtin.import_tasks: __internal/tasks/reset_dns.yml
       when: __k8n_reset.confirmed | default(false) is truthy
 
     - name: Clean up kube-proxy's rules
-      ansible.builtin.import_tasks: tasks/reset_proxy.yml
+      ansible.builtin.import_tasks: __internal/tasks/reset_proxy.yml
       when: __k8n_reset.confirmed | default(false) is truthy
 
 - name: Clear the recorded cluster state
@@ -87,7 +87,7 @@
     # Keep the state files if the reset failed on any host. That host still runs its part of the cluster, so later runs
     # must still compare the inventory with the recorded state.
     - name: Remove the cluster's state files, and move its credentials aside
-      k8n.cluster.cluster_reset:
+      k8n.cluster.__internal.guards.cluster_reset:
         done: true
       run_once: true
       when:
@@ -95,5 +95,5 @@
         - ansible_play_hosts_all | difference(ansible_play_hosts) | length == 0
 
 - name: Unlock the cluster
-  ansible.builtin.import_playbook: k8n.cluster.unlock
+  ansible.builtin.import_playbook: k8n.cluster.__internal.unlock
   tags: [always]

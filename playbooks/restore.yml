@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Check the command line and the installed Kubespray
-  ansible.builtin.import_playbook: k8n.cluster.check_kubespray
+  ansible.builtin.import_playbook: k8n.cluster.__internal.check_kubespray
   vars:
     _k8n_operation: restore
 
@@ -28,14 +28,14 @@
       run_once: true
 
     - name: Decrypt and verify the snapshot
-      k8n.cluster.snapshot_store:
+      k8n.cluster.__internal.backup.snapshot_store:
         state: opened
         name: "{{ _k8n_snapshot }}"
       run_once: true
       register: __k8n_opened
 
 - name: Configure SSH access and lock the cluster
-  ansible.builtin.import_playbook: k8n.cluster.lock
+  ansible.builtin.import_playbook: k8n.cluster.__internal.reach_and_lock
   vars:
     _k8n_mixed_hosts: true
 
@@ -49,7 +49,7 @@
   strategy: linear
   tasks:
     - name: Detect the installed etcd and control plane
-      ansible.builtin.import_tasks: tasks/installed.yml
+      ansible.builtin.import_tasks: __internal/tasks/installed.yml
       vars:
         _k8n_read_data: true
 
@@ -61,19 +61,19 @@
   strategy: linear
   tasks:
     - name: Read Kubespray's settings
-      k8n.cluster.kubespray_settings:
+      k8n.cluster.__internal.kubespray.kubespray_settings:
       run_once: true
       register: __k8n_settings
 
     - name: Confirm and run the steps
-      k8n.cluster.cluster_restore:
+      k8n.cluster.__internal.backup.cluster_restore:
         snapshot: __k8n_opened
         probes: __k8n_installed
         settings: __k8n_settings
       run_once: true
 
     - name: Take a snapshot of the changed cluster
-      k8n.cluster.closing_snapshot:
+      k8n.cluster.__internal.backup.closing_snapshot:
         operation: restore
         force: true
         # Do not delete old snapshots, because the user may still want to restore a different one.
@@ -81,4 +81,4 @@
       run_once: true
 
 - name: Unlock the cluster
-  ansible.builtin.import_playbook: k8n.cluster.unlock
+  ansible.builtin.import_playbook: k8n.cluster.__internal.unlock

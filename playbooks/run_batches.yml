@@ -12,14 +12,14 @@
   any_errors_fatal: true
   tasks:
     - name: Refuse options that name another cluster
-      k8n.cluster.inventory_check:
+      k8n.cluster.__internal.preflight.inventory_check:
       run_once: true
 
     - name: Validate the inventory and the host selection
-      ansible.builtin.import_tasks: tasks/inventory.yml
+      ansible.builtin.import_tasks: __internal/tasks/inventory.yml
 
     - name: Run the batches that have no report yet
-      k8n.cluster.batch_runs:
+      k8n.cluster.__internal.batches.batch_runs:
         src: "{{ k8n_batches_dir | default('batches') }}"
         runners: "{{ k8n_batch_runners | default([]) }}"
 

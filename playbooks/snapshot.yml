@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Configure SSH access to the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+  ansible.builtin.import_playbook: k8n.cluster.__internal.reach
 
 - name: Find the etcd members that have data
   hosts: etcd:kube_control_plane
@@ -15,7 +15,7 @@
   strategy: linear
   tasks:
     - name: Check the inventory before any host is contacted
-      k8n.cluster.inventory_check:
+      k8n.cluster.__internal.preflight.inventory_check:
         all_hosts: true
         read_only: true
       run_once: true
@@ -23,7 +23,7 @@
       any_errors_fatal: true
 
     - name: Inspect the host
-      ansible.builtin.import_tasks: tasks/installed.yml
+      ansible.builtin.import_tasks: __internal/tasks/installed.yml
       vars:
         _k8n_read_data: false
 
@@ -62,12 +62,12 @@
     _k8n_folder: "/var/tmp/k8n-etcd-{{ __k8n_store.name }}-{{ (__k8n_store.staging | hash('sha256'))[:8] }}"
   tasks:
     - name: Check the inventory
-      k8n.cluster.inventory_check:
+      k8n.cluster.__internal.preflight.inventory_check:
         all_hosts: true
         read_only: true
 
     - name: Check the snapshot directory and the encryption keys
-      k8n.cluster.snapshot_store:
+      k8n.cluster.__internal.backup.snapshot_store:
         state: prepared
       register: __k8n_store
 
@@ -75,7 +75,7 @@
       when: not ansible_check_mode
       block:
         - name: Save the snapshot and verify it with a test restore
-          k8n.cluster.etcd_snapshot:
+          k8n.cluster.__internal.backup.etcd_snapshot:
             path: "{{ _k8n_folder }}"
             cluster: "{{ __k8n_store.cluster }}"
             bin_dir: "{{ bin_dir | default(omit) }}"
@@ -110,14 +110,14 @@
           no_log: true
 
         - name: Back up the Kubernetes CAs and keys from the control plane
-          ansible.builtin.import_tasks: tasks/pki.yml
+          ansible.builtin.import_tasks: __internal/tasks/pki.yml
           when: inventory_hostname not in _k8n_heads
           vars:
             _k8n_heads: "{{ groups['kube_control_plane'] | default([inventory_hostname], true) }}"
             _k8n_pki: "{{ __k8n_store.staging }}/pki"
 
         - name: Verify and store the snapshot
-          k8n.cluster.snapshot_store:
+          k8n.cluster.__internal.backup.snapshot_store:
             state: stored
             name: "{{ __k8n_store.name }}"
           register: __k8n_stored
@@ -129,7 +129,7 @@
               certificates are in {{ __k8n_stored.path }}. It holds every secret of the cluster.
 
         - name: Copy the snapshot to other hosts
-          ansible.builtin.import_tasks: tasks/copies.yml
+          ansible.builtin.import_tasks: __internal/tasks/copies.yml
           when: __k8n_store.hosts | length > 0
       always:
         - name: Delete the temporary files from the host

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Configure SSH access to the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+  ansible.builtin.import_playbook: k8n.cluster.__internal.reach
 
 - name: Write a support bundle
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr

@@ -8,6 +8,6 @@
   become: false
   tasks:
     - name: Unpack the inventory, settings and state files
-      k8n.cluster.snapshot_unpack:
+      k8n.cluster.__internal.backup.snapshot_unpack:
         snapshot: "{{ k8n_snapshot | default('') }}"
         path: "{{ k8n_dir | default('') }}"

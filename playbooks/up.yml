@@ -19,7 +19,7 @@
       {{ __k8n_up.controller and __k8n_up.new and not ansible_check_mode and not init_overwrite | default([]) }}
   tasks:
     - name: Determine the cluster directory and the steps to run
-      k8n.cluster.cluster_up:
+      k8n.cluster.__internal.setup.cluster_up:
         path: "{{ k8n_dir | default('') }}"
         nodes: "{{ k8n_nodes | default([]) }}"
         kubespray_version: "{{ kubespray_version | default('') }}"
@@ -72,7 +72,7 @@
   tags: [always]
   tasks:
     - name: Test the SSH login
-      k8n.cluster.first_login:
+      k8n.cluster.__internal.setup.first_login:
         path: "{{ __k8n_up.path }}"
 
 - name: Complete a new cluster directory
@@ -120,6 +120,6 @@
           {{ __k8n_up.command }}
 
     - name: Run site.yml of the cluster directory
-      k8n.cluster.cluster_site:
+      k8n.cluster.__internal.setup.cluster_site:
         path: "{{ __k8n_up.path }}"
       register: k8n_up_result

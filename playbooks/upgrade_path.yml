@@ -11,7 +11,7 @@
   become: false
   tasks:
     - name: List the releases to upgrade through and their changes
-      k8n.cluster.upgrade_path:
+      k8n.cluster.__internal.upgrade.upgrade_path:
         made_by: "{{ k8n_upgrade_from | default('') }}"
         version: "{{ kubespray_version | default('') }}"
         source: "{{ k8n_kubespray_source | default('') }}"

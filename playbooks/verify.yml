@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Configure SSH access to the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+  ansible.builtin.import_playbook: k8n.cluster.__internal.reach
 
 - name: Collect the cluster state from the hosts
   hosts: >-
@@ -26,10 +26,10 @@
     _k8n_wait: "{{ __k8n_wanted.run.verify_wait_seconds | default(_k8n_settle_seconds | int, true) }}"
   tasks:
     - name: Query each host
-      ansible.builtin.import_tasks: tasks/ask.yml
+      ansible.builtin.import_tasks: __internal/tasks/ask.yml
 
     - name: Test that the cluster runs pods and carries traffic
-      ansible.builtin.import_tasks: tasks/workload.yml
+      ansible.builtin.import_tasks: __internal/tasks/workload.yml
 
 # Includes localhost, so that the failure is still reported if every cluster host has failed.
 - name: Verify that the cluster matches the inventory
@@ -70,6 +70,7 @@
     # A run on one batch of hosts (k8n_batch) saves its results with keep.yml, and a normal run evaluates them. Choosing
     # the file name, instead of using `when`, avoids skipped tasks in every run.
     - name: Evaluate the host results (k8n.cluster.merge does this for batches)
-      ansible.builtin.import_tasks: "tasks/{{ 'keep' if k8n_batch | default(false) | bool else 'judge' }}.yml"
+      ansible.builtin.import_tasks: >-
+        __internal/tasks/{{ 'keep' if k8n_batch | default(false) | bool else 'judge' }}.yml
       vars:
         _k8n_kept: {probes: __k8n_cluster_probe, states: __k8n_kubeadm, workload: __k8n_traffic}

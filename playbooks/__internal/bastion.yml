@@ -26,7 +26,7 @@
   tasks:
     - name: Route SSH through the bastion
       ansible.builtin.set_fact:
-        ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"
+        ansible_ssh_common_args: "{{ lookup('k8n.cluster.__internal.kubespray_ssh_args') }}"
         ansible_control_path_dir: "{{ _k8n_sockets }}"
       when: ansible_ssh_common_args is undefined
 
@@ -34,7 +34,7 @@
     # to them.
     - name: Also use the bastion for control plane and etcd hosts outside --limit
       ansible.builtin.set_fact:
-        ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"
+        ansible_ssh_common_args: "{{ lookup('k8n.cluster.__internal.kubespray_ssh_args') }}"
         ansible_control_path_dir: "{{ _k8n_sockets }}"
       loop: "{{ groups['kube_control_plane'] | default([]) | union(groups['etcd'] | default([])) }}"
       delegate_to: "{{ item }}"

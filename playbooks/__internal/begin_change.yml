@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The first child run of a step that apply can roll back. It changes no configuration.
 - name: Check the hosts, and cache the facts that the waves need
-  ansible.builtin.import_playbook: k8n.cluster.preflight_with_facts
+  ansible.builtin.import_playbook: k8n.cluster.__internal.preflight_with_facts
 
 - name: Note the findings from before the change
   ansible.builtin.import_playbook: gate.yml

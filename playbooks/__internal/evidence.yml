@@ -4,7 +4,7 @@
 # Reads the hosts in _k8n_evidence.hosts after a run has failed. That extra variable also names the directory for the
 # results.
 - name: Configure SSH access to the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+  ansible.builtin.import_playbook: k8n.cluster.__internal.reach
 
 - name: Collect the evidence of a failure
   hosts: "{{ _k8n_evidence.hosts | default('all:!all', true) }}"

@@ -16,14 +16,14 @@
     _k8n_wait: "{{ __k8n_wanted.run.verify_wait_seconds | default(_k8n_change.wait, true) if _k8n_change.wait else 0 }}"
   tasks:
     - name: Query each host
-      ansible.builtin.import_tasks: ../tasks/ask.yml
+      ansible.builtin.import_tasks: tasks/ask.yml
 
     - name: Test that the hosts run pods and carry traffic
-      ansible.builtin.import_tasks: ../tasks/workload.yml
+      ansible.builtin.import_tasks: tasks/workload.yml
       when: _k8n_change.test is truthy
 
     - name: Evaluate the host results
-      k8n.cluster.cluster_check:
+      k8n.cluster.__internal.verify.cluster_check:
         probes: __k8n_cluster_probe
         left_out: "{{ groups['all'] | difference(ansible_play_hosts_all) }}"
         started: "{{ __k8n_wanted.started }}"

@@ -4,7 +4,7 @@
 # Runs the playbook _k8n_change.playbook as part of a step that apply can roll back. The other keys of that extra
 # variable name the hosts of each play.
 - name: Configure SSH access to the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+  ansible.builtin.import_playbook: k8n.cluster.__internal.reach
 
 - name: Watch for components that keep exiting
   hosts: "{{ _k8n_change.watched | default('all:!all', true) }}"
@@ -38,10 +38,10 @@
       register: __k8n_drain
 
     - name: Note the workloads
-      ansible.builtin.import_tasks: ../tasks/record_workloads.yml
+      ansible.builtin.import_tasks: tasks/record_workloads.yml
 
     - name: Cordon and drain the node
-      k8n.cluster.node_drain:
+      k8n.cluster.__internal.maintenance.node_drain:
         node: "{{ __k8n_drain.node }}"
         state: drained
         progress: true
@@ -52,7 +52,8 @@
       delegate_to: "{{ _k8n_first }}"
 
 - name: Run the playbook
-  ansible.builtin.import_playbook: "{{ (_k8n_change | default({})).playbook | default('k8n.cluster.reach') }}"
+  ansible.builtin.import_playbook: >-
+    {{ (_k8n_change | default({})).playbook | default('k8n.cluster.__internal.reach') }}
 
 - name: Show the difference on the first host
   hosts: "{{ _k8n_change.shown | default('all:!all', true) }}"
@@ -76,7 +77,7 @@
   vars: *variables
   tasks:
     - name: Restart the components that have not loaded their configuration
-      k8n.cluster.settings_activate:
+      k8n.cluster.__internal.changes.settings_activate:
         restart: components
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
@@ -107,7 +108,7 @@
       delegate_to: "{{ _k8n_first }}"
 
     - name: Wait for the evicted workloads
-      ansible.builtin.import_tasks: ../tasks/await_workloads.yml
+      ansible.builtin.import_tasks: tasks/await_workloads.yml
 
 - name: Check the wave
   ansible.builtin.import_playbook: gate.yml

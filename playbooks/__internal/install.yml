@@ -6,7 +6,7 @@
 # rejects that variable before any host is changed, and lists the waivers for single checks to use instead.
 - name: Check the command line and the installed Kubespray
   ansible.builtin.import_playbook: >-
-    {{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.check_kubespray' }}
+    {{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.__internal.check_kubespray' }}
   vars:
     _k8n_operation: deploy
 
@@ -29,7 +29,7 @@
   ansible.builtin.import_playbook: choices.yml
 
 - name: Check the hosts, tolerating problems that prepare fixes
-  ansible.builtin.import_playbook: k8n.cluster.preflight_before_prepare
+  ansible.builtin.import_playbook: k8n.cluster.__internal.preflight_before_prepare
 
 - name: Require the cluster lock
   ansible.builtin.import_playbook: lock.yml
@@ -49,5 +49,5 @@
   ansible.builtin.import_playbook: "{{ 'install_checked.yml' if ansible_check_mode else 'install_prepared.yml' }}"
 
 - name: Unlock the cluster
-  ansible.builtin.import_playbook: k8n.cluster.unlock
+  ansible.builtin.import_playbook: k8n.cluster.__internal.unlock
   tags: [always]

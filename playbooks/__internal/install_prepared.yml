@@ -10,7 +10,7 @@
     _k8n_caller_locks: true
 
 - name: Finish a step of apply
-  ansible.builtin.import_playbook: k8n.cluster.activate
+  ansible.builtin.import_playbook: k8n.cluster.__internal.activate
 
 # Kubespray can succeed even though an etcd member or a node is missing.
 - name: Verify that the cluster matches the inventory
@@ -27,7 +27,7 @@
   tags: [verify]
   tasks:
     - name: Take a snapshot of the changed cluster
-      k8n.cluster.closing_snapshot:
+      k8n.cluster.__internal.backup.closing_snapshot:
         operation: deploy
         probes: __k8n_cluster_probe
       run_once: true

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Creates deleted objects again, by running the phases of kubeadm init in the extra variable _k8n_phases.
 - name: Configure SSH access to the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+  ansible.builtin.import_playbook: k8n.cluster.__internal.reach
 
 - name: Restore the objects of kubeadm
   hosts: kube_control_plane[0]

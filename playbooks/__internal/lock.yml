@@ -25,21 +25,21 @@
     # Uses delegate_to, so that hosts outside --limit are locked too. The hosts are sorted, so that two competing runs
     # conflict on the first host instead of each locking some.
     - name: Acquire the lock on the control plane and etcd hosts
-      k8n.cluster.cluster_lock:
+      k8n.cluster.__internal.guards.cluster_lock:
         state: claimed
       loop: "{{ groups['kube_control_plane'] | default([]) | union(groups['etcd'] | default([])) | sort }}"
       delegate_to: "{{ item }}"
       run_once: true
 
     - name: Stop if another run holds the lock
-      k8n.cluster.cluster_lock:
+      k8n.cluster.__internal.guards.cluster_lock:
         state: locked
         required: "{{ _k8n_lock_required }}"
       run_once: true
       register: __k8n_locked
 
     - name: Wait for the commands of an interrupted run
-      k8n.cluster.cluster_lock:
+      k8n.cluster.__internal.guards.cluster_lock:
         state: idle
       when:
         - __k8n_locked.resumes | default(false) is truthy
@@ -60,7 +60,7 @@
   vars: *defaults
   tasks:
     - name: Read the CAs
-      ansible.builtin.import_tasks: ../tasks/installed.yml
+      ansible.builtin.import_tasks: tasks/installed.yml
       vars:
         _k8n_read_data: false
 

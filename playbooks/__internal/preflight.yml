@@ -14,10 +14,10 @@
   tags: [always, preflight]
   tasks:
     - name: Inspect each host
-      ansible.builtin.import_tasks: ../tasks/look.yml
+      ansible.builtin.import_tasks: tasks/look.yml
 
     - name: Report the findings
-      ansible.builtin.import_tasks: ../tasks/report.yml
+      ansible.builtin.import_tasks: tasks/report.yml
       vars:
         _k8n_fixed_by_prepare: {}
         _k8n_probes: __k8n_probe

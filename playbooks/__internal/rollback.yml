@@ -4,7 +4,7 @@
 # Finds the cause of a failed change, or undoes it. The extra variable _k8n_change names the hosts of each play.
 # One host must not stop the others, so errors are ignored: the parent run sees which reports are missing.
 - name: Configure SSH access to the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+  ansible.builtin.import_playbook: k8n.cluster.__internal.reach
 
 - name: Find the cause of the failure
   hosts: "{{ _k8n_change.inspected | default('all:!all', true) }}"

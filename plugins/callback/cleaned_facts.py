@@ -31,7 +31,7 @@ options:
     env:
       - name: K8N_CLEANED_FACTS
 requirements:
-  - enabled with C(callbacks_enabled) in the configuration
+  - enabled with C(callbacks_enabled) in the configuration; the audit applies it within its own task in any case
   - on ansible-core 2.19 and later, a persistent fact cache such as C(fact_caching = jsonfile); otherwise it has no
     effect
 notes:
@@ -41,9 +41,9 @@ notes:
 seealso:
   - plugin: k8n.cluster.compiled_templates
     plugin_type: callback
-  - name: Performance
-    description: The measurements in the collection's repository.
-    link: https://github.com/k8n/cluster/blob/main/docs/support.md
+  - name: Speed callbacks
+    description: How to enable and disable them.
+    link: https://github.com/k8n/cluster/blob/main/docs/support.md#speed-callbacks
 """
 
 EXAMPLES = r"""

@@ -38,15 +38,15 @@ options:
     env:
       - name: K8N_COMPILED_TEMPLATES
 requirements:
-  - enabled with C(callbacks_enabled) in the configuration
+  - enabled with C(callbacks_enabled) in the configuration; the audit applies it within its own task in any case
 notes:
   - Compiled code contains the template's text, which can include secrets from C(no_log) tasks, template files or
     vaulted templates. It is stored in the private per-run directory under C(local_tmp). Ansible removes that
     directory on exit, but not after SIGKILL, SIGTERM or SIGHUP.
 seealso:
-  - name: Performance
-    description: The measurements in the collection's repository.
-    link: https://github.com/k8n/cluster/blob/main/docs/support.md
+  - name: Speed callbacks
+    description: How to enable and disable them.
+    link: https://github.com/k8n/cluster/blob/main/docs/support.md#speed-callbacks
 """
 
 EXAMPLES = r"""

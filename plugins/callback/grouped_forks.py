@@ -41,9 +41,9 @@ notes:
 seealso:
   - plugin: k8n.cluster.compiled_templates
     plugin_type: callback
-  - name: Performance
-    description: The measurements in the collection's repository.
-    link: https://github.com/k8n/cluster/blob/main/docs/support.md
+  - name: Speed callbacks
+    description: How to enable and disable them.
+    link: https://github.com/k8n/cluster/blob/main/docs/support.md#speed-callbacks
 """
 
 EXAMPLES = r"""

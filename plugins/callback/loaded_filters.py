@@ -33,16 +33,16 @@ options:
     env:
       - name: K8N_LOADED_FILTERS
 requirements:
-  - enabled with C(callbacks_enabled) in the configuration
+  - enabled with C(callbacks_enabled) in the configuration; the audit applies it within its own task in any case
 notes:
   - If there are custom filters outside a collection, such as in C(filter_plugins), no filters are preloaded, because
     Ansible loads these together with its own. The same applies to tests.
 seealso:
   - plugin: k8n.cluster.compiled_templates
     plugin_type: callback
-  - name: Performance
-    description: The measurements in the collection's repository.
-    link: https://github.com/k8n/cluster/blob/main/docs/support.md
+  - name: Speed callbacks
+    description: How to enable and disable them.
+    link: https://github.com/k8n/cluster/blob/main/docs/support.md#speed-callbacks
 """
 
 EXAMPLES = r"""

@@ -28,16 +28,6 @@ _PLATFORM = r"""
     description: Supported operating systems of the target hosts.
     support: full
     platforms: """
-# The attributes of modules that change a host. A module can override the check mode support stated here.
-_CHANGING = r"""
-attributes:
-  check_mode:
-    description: Can run in C(check_mode) and return the changed status without changing anything.
-    support: full
-  diff_mode:
-    description: Returns what has changed, or what would change in C(check_mode), in diff mode.
-    support: none
-"""
 _OF_CHECKS = r"""
   idempotent:
     description: Running it again under the same conditions changes nothing more.
@@ -51,15 +41,11 @@ _OF_CHECKS = r"""
 
 
 class ModuleDocFragment:
-    """The attribute descriptions and support levels for four kinds of module."""
+    """The attribute descriptions and support levels for two kinds of module."""
 
     # DOCUMENTATION is for a read-only plugin that runs only on the control node.
     # These constants have type annotations because ansible-test's yamllint expects an unannotated one to be a string
     # literal.
     DOCUMENTATION: str = f"{_UNCHANGING}{_ACTION}{_PLATFORM}all"
-    # For a read-only module that runs on a host.
-    HOST: str = f"{_UNCHANGING}{_PLATFORM}posix"
-    # For a module that changes a host.
-    CHANGES: str = f"{_CHANGING}{_PLATFORM}posix"
     # For a host check, which is read-only and idempotent.
     CHECKS: str = f"{_UNCHANGING}{_OF_CHECKS}{_ACTION}{_PLATFORM}posix"

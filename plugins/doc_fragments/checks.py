@@ -75,7 +75,7 @@ reconnect:
 _SETTINGS = r"""
 settings:
   description:
-    - The result of C(k8n.cluster.kubespray_settings). A check that needs a missing setting does not pass.
+    - The key C(settings) of preflight's JSON report. A check that needs a missing setting does not pass.
     - Either the dictionary or the name of the registered variable. The name is faster with many hosts, because it
       avoids templating.
   type: raw

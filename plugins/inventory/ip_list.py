@@ -100,7 +100,7 @@ options:
         file, replacing the existing settings.
       - C(k8n_etcd_pin) is computed from the current list. If hosts were added or removed since deployment, list the
         cluster's actual members instead.
-      - In a directory created by C(k8n.cluster.init), C(k8n.cluster.cluster_record) records the deployed layout, and
+      - In a directory created by C(k8n.cluster.init), C(k8n.cluster.verify) records the deployed layout, and
         the selection no longer changes.
       - If O(etcd) is unset, adding a third host raises the number of members from 1 to 3.
     type: str

@@ -13,7 +13,7 @@ description:
   - Combines M(k8n.cluster.ssh_latency), M(k8n.cluster.sudo_check) and M(k8n.cluster.hostname_check) in one module
     execution.
   - It also collects the data for the other host checks, as root if the SSH user is root or sudo responds quickly. The
-    control node evaluates the data against the settings from C(k8n.cluster.kubespray_settings).
+    control node evaluates the data against O(settings).
   - A check with insufficient data never passes. RV(unknown) gives the reason.
   - An unreachable host, a missing Python or an invalid response is reported as a finding. With O(fail=false), no host
     is marked as failed or unreachable.
@@ -50,15 +50,10 @@ EXAMPLES = r"""
   ansible.builtin.debug:
     msg: "{{ probe.problems | map(attribute='message') }} {{ probe.fix }}"
 
-- name: Read the requirements of the Kubespray configuration
-  k8n.cluster.kubespray_settings:
-  register: settings
-  run_once: true
-
-- name: Check the host against them
+- name: Check the host against the settings in a report of preflight
   k8n.cluster.node_probe:
     fail: false
-    settings: settings
+    settings: "{{ (lookup('ansible.builtin.file', 'reports/preflight.json') | from_json).settings }}"
     thresholds:
       containerd_free_gib: 40
     checks:

@@ -82,8 +82,8 @@ def measure(root: Path, binaries: Path, megabytes: int) -> dict[str, tuple[float
         step = {"members": ["n1"], "sources": ["n1"], "snapshot": str(path)}
         restored = run(
             root,
-            "etcd_restore",
-            k8n_restore=step,
+            "__internal.etcd_restore",
+            _k8n_restore=step,
             k8n_snapshot_identity="key",
             _k8n_archive=f"{root}/upload",
         )

@@ -76,7 +76,7 @@ def as_root(address: str, script: str, given: bytes = b"") -> str:
 
 
 def install(runners: Sequence[str], folder: Path) -> None:
-    """Install the Python packages that docs/automation.md requires of a runner machine on the hosts in `runners`."""
+    """Install the Python packages that docs/large-sites.md requires of a runner machine on the hosts in `runners`."""
     python = as_root(runners[0], "python3 -V").split()[1]
     subprocess.run(
         [sys.executable, "-m", "pip", "install", "-q", "--target", str(folder), "--python-version", python,

@@ -36,8 +36,8 @@ RECORD = """
 - hosts: kube_control_plane
   gather_facts: false
   tasks:
-    - {k8n.cluster.kubespray_settings: {}, register: settings}
-    - k8n.cluster.cluster_record: {settings: settings, adopt: true}
+    - {k8n.cluster.__internal.kubespray.kubespray_settings: {}, register: settings}
+    - k8n.cluster.__internal.verify.cluster_record: {settings: settings, adopt: true}
 """
 
 
@@ -56,9 +56,11 @@ def simulate(directory, count):
         nodes.append({**model, "name": host, "addresses": [address(host)]})
         probes[host] = {**probes[model["name"]], "etcd": None}
         groups["kube_node"].append(host)
-    (directory / "k8n.cluster.cluster_probe").mkdir(parents=True)
+    (directory / "k8n.cluster.__internal.verify.cluster_probe").mkdir(parents=True)
     for host, probe in probes.items():
-        (directory / "k8n.cluster.cluster_probe" / host).write_text(json.dumps(probe))
+        (directory / "k8n.cluster.__internal.verify.cluster_probe" / host).write_text(
+            json.dumps(probe)
+        )
     inventory = {
         name: {
             "hosts": {

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Create the workflow of docs/automation.md with AWX's real modules against a mock AWX server."""
+"""Create the workflow of docs/large-sites.md with AWX's real modules against a mock AWX server."""
 
 from __future__ import annotations
 
@@ -91,7 +91,7 @@ def test_awx_workflow_has_one_job_per_batch_followed_by_a_job_that_merges_the_re
     awx: str, tmp_path: Path
 ) -> None:
     [play] = re.findall(
-        r"^```yaml\n(- name: Run preflight as.+?)^```", (ROOT / "docs/automation.md").read_text(), re.M | re.S
+        r"^```yaml\n(- name: Run preflight as.+?)^```", (ROOT / "docs/large-sites.md").read_text(), re.M | re.S
     )  # fmt: skip
     (tmp_path / "site.yml").write_text(play.replace("/srv/", f"{tmp_path}/"))
     (tmp_path / "hosts").write_text(INVENTORY)

@@ -224,8 +224,8 @@ TRACES = (
     "-not -path '/var/lib/systemd/*' -not -name .sudo_as_admin_successful 2> /dev/null; true"
 )
 # How long to wait for preflight's processes on a host to exit after the run is killed. Each exits when its SSH
-# connection closes or at its own timeout. The longest timeout is 16 s (docs/checks.md); the rest is margin for a busy
-# machine.
+# connection closes or at its own timeout. The longest timeout is 16 s (docs/reference.md); the rest is margin for a
+# busy machine.
 REMAINS_SECONDS = 60.0
 
 

@@ -471,7 +471,7 @@ def test_delegate_outside_the_limit_is_reached_through_the_bastion(
         "tasks": [{"ping": {}, "delegate_to": "node1"}],
     }
     (tmp_path / "site.yml").write_text(
-        yaml.safe_dump([{"import_playbook": "k8n.cluster.reach"}, asks])
+        yaml.safe_dump([{"import_playbook": "k8n.cluster.__internal.reach"}, asks])
     )
     assert ways(tmp_path, "site.yml", "--limit", "node2") == {"bastion"}
 

@@ -104,7 +104,7 @@ def write(work: Path, timeout: int = 60, **probes: dict[str, Any]) -> None:
     }
     tasks: list[dict[str, Any]] = [
         {
-            "k8n.cluster.peer_probe": {**arguments, "fail": False},
+            "k8n.cluster.__internal.preflight.peer_probe": {**arguments, "fail": False},
             "register": "found",
             "run_once": True,
         },

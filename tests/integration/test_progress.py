@@ -202,7 +202,7 @@ def test_run_reports_that_all_hosts_are_unreachable(folder: Path) -> None:
     assert "UNREACHABLE  node1  Gathering Facts\n        at DIR/site.yml:1\n" in stable(
         ran.output, folder
     )
-    assert "\n        means: SSH cannot connect to this address and port.\n" in ran.output
+    assert "\n        means: The SSH connection failed.\n" in ran.output
     assert "\nUNREACHABLE  node2  same error\n" in ran.output
     assert (
         "\nALL 2 HOSTS ARE UNREACHABLE: the remaining tasks did not run on any of them.\n"

@@ -24,7 +24,7 @@ def test_nodelocaldns_address_is_removed_from_resolv_conf_only_if_the_kubelet_is
 ):
     state = boot(LAB)
     (tmp_path / "hosts").write_text("[kube_control_plane]\nn1 ansible_host=10.94.2.2\n[etcd]\nn1\n")
-    (tmp_path / "tasks").symlink_to(ROOT / "playbooks/tasks")
+    (tmp_path / "__internal").symlink_to(ROOT / "playbooks/__internal")
     plays = yaml.safe_load((ROOT / "playbooks/kubespray.yml").read_text())
     (tmp_path / "last.yml").write_text(yaml.safe_dump(plays[-2:-1]))
     before = BLOCK.format("nameserver 169.254.25.10\n")

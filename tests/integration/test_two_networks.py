@@ -14,7 +14,7 @@ from conftest import run
 BASTIONS = {"prod": "10.78.61.11", "staging": "10.78.61.12"}
 SHARED = "192.0.2.77"
 ASK = """
-- import_playbook: k8n.cluster.reach
+- import_playbook: k8n.cluster.__internal.reach
 - hosts: k8s_cluster
   gather_facts: false
   tasks:

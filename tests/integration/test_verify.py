@@ -498,5 +498,5 @@ def test_deploy_playbook_ends_with_verify_then_a_snapshot_then_unlock() -> None:
         return [each.get("ansible.builtin.import_playbook", each["name"]) for each in parts[-2:]]
 
     installation, unlock = last_two("install")
-    assert "install_prepared.yml" in installation and unlock == "k8n.cluster.unlock"
+    assert "install_prepared.yml" in installation and unlock == "k8n.cluster.__internal.unlock"
     assert last_two("install_prepared") == ["k8n.cluster.verify", "Back up the deployed cluster"]

@@ -314,7 +314,7 @@
 # Mutations of the playbooks' imports and task options.
 - file: playbooks/__internal/install_prepared.yml
   find: "import_playbook: preflight.yml\n"
-  put: "import_playbook: k8n.cluster.preflight_before_prepare\n"
+  put: "import_playbook: k8n.cluster.__internal.preflight_before_prepare\n"
   tests: [playbooks/test_wiring.py]
 - file: playbooks/__internal/install_prepared.yml
   find: "import_playbook: k8n.cluster.verify\n"
@@ -322,21 +322,21 @@
   tests: [playbooks/test_wiring.py]
 - file: playbooks/kubespray.yml
   find: "import_playbook: k8n.cluster.audit\n"
-  put: "import_playbook: k8n.cluster.check_kubespray\n"
+  put: "import_playbook: k8n.cluster.__internal.check_kubespray\n"
   tests: [playbooks/test_wiring.py]
-- file: playbooks/tasks/report.yml
+- file: playbooks/__internal/tasks/report.yml
   find: "ignore_errors: false"
   put: "ignore_errors: true"
   tests: [playbooks/test_wiring.py]
-- file: playbooks/tasks/report.yml
+- file: playbooks/__internal/tasks/report.yml
   find: "when: __k8n_preflight.blocking | int > 0"
   put: "when: __k8n_preflight.blocking | int > 1"
   tests: [playbooks/test_wiring.py]
-- file: playbooks/tasks/judge.yml
+- file: playbooks/__internal/tasks/judge.yml
   find: "when: __k8n_verified.blocking | int > 0"
   put: "when: __k8n_verified.blocking | int > 99"
   tests: [playbooks/test_wiring.py]
-- file: playbooks/tasks/judge.yml
+- file: playbooks/__internal/tasks/judge.yml
   find: "delegate_facts: true"
   put: "delegate_facts: false"
   tests: [playbooks/test_untrusted_facts.py]
@@ -366,7 +366,7 @@
   find: ' or before.get("asked") != asked:'
   put: ":"
   tests: [plugins/action/test_mirror_check.py]
-- file: playbooks/tasks/report.yml
+- file: playbooks/__internal/tasks/report.yml
   find: "    before: __k8n_mirror"
   put: "    before: __k8n_preflight"
   tests: [playbooks/test_wiring.py]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find a module or action by its short name, through the redirects of meta/runtime.yml."""
+"""Find a module, action or playbook by its short name."""
 
 from __future__ import annotations
 
@@ -11,28 +11,31 @@ import re
 from functools import cache
 from pathlib import Path
 
-import yaml
-
 ROOT = Path(__file__).resolve().parents[2]
 
 
 @cache
-def redirects(kind):
-    routes = yaml.safe_load((ROOT / "meta/runtime.yml").read_bytes())["plugin_routing"]
+def dotted(kind):
+    """Map the short name of each plugin of this kind to its name within the collection."""
+    folder = ROOT / "plugins" / kind
     return {
-        name: route["redirect"].removeprefix("k8n.cluster.")
-        for name, route in routes.get(kind, {}).items()
-        if "redirect" in route
+        each.stem: ".".join(each.relative_to(folder).with_suffix("").parts)
+        for each in folder.rglob("[!_]*.py")
     }
 
 
+def fqcn(name):
+    return f"k8n.cluster.{(dotted('modules') | dotted('action'))[name]}"
+
+
 def path(kind, name, root=ROOT):
-    return root / "plugins" / kind / f"{redirects(kind).get(name, name).replace('.', '/')}.py"
+    return root / "plugins" / kind / f"{dotted(kind).get(name, name).replace('.', '/')}.py"
 
 
 def imported(kind, name):
-    target = redirects(kind).get(name, name)
-    return importlib.import_module(f"ansible_collections.k8n.cluster.plugins.{kind}.{target}")
+    return importlib.import_module(
+        f"ansible_collections.k8n.cluster.plugins.{kind}.{dotted(kind)[name]}"
+    )
 
 
 def playbook_names() -> list[str]:

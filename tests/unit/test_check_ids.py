@@ -14,7 +14,6 @@ from pathlib import Path
 import ansible_collections.k8n.cluster
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.assertions import formerly
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.listed import (
     OF_LOGIN,
     OF_NAMES,
@@ -23,8 +22,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.listed import 
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.registry import REGISTRY
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import evaluate
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import downloads, wrong
 from ansible_collections.k8n.cluster.tests.unit import plugin_files
 
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
@@ -43,7 +40,9 @@ OTHER_WORDS = {
     "kernel_lo", "kernel_ll", "ncontrol_plane",  # fragments of test data
     # Deliberate misspellings in tests.
     "even_etdc", "memory_lo", "sudo_slo", "sudo_slwo", "swp_on", "zone_los",
-    *formerly(),
+    # Former ids, which the changelog lists.
+    "cilium_kernel", "control_plane_memory", "fact_cache", "hostname", "ip_not_local", "kube_version_known",
+    "node_memory", "os",
 }  # fmt: skip
 MAKERS = {"block", "warn", "make", "Unknown", "Skipped"}
 WORD = re.compile(r"(?<![\w.])[a-z][a-z0-9]*(?:_[a-z0-9]+)+(?![\w(])")
@@ -174,7 +173,6 @@ def ids(checks: tuple[Check, ...], *more: str) -> set[str]:
         ("ssh_latency", ids(OF_LOGIN, "probe_failed")),
         # The quorum module does not report etcd_members: if the members are unknown, its task fails instead.
         ("quorum", ids(OF_QUORUM) - {"etcd_members"}),
-        ("kubespray_settings", ids(downloads.CHECKS + wrong.CHECKS + evaluate.CHECKS)),
     ],
 )
 def test_module_documents_exactly_the_check_ids_that_it_can_report(
@@ -190,7 +188,7 @@ def test_no_module_documents_an_unregistered_id() -> None:
             r"^problems:\n(?:  .*\n)*?  contains:\n    id:", path.read_text(), re.MULTILINE
         ):
             found[path.stem] = described(path.stem) - REGISTRY.keys()
-    assert len(found) > 5
+    assert len(found) > 3
     assert {module: names for module, names in found.items() if names} == {}
 
 

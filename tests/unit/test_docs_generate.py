@@ -55,14 +55,6 @@ def test_docs_generator_adds_a_new_verify_check_to_the_reference_in_a_fresh_chec
     assert "| `just_added_seconds` | 7 |" in page
 
 
-def test_only_plugins_not_meant_for_direct_use_are_labelled_as_building_blocks():
-    for path in (*ROOT.glob("plugins/modules/**/[!_]*.py"), *ROOT.glob("plugins/lookup/[!_]*.py")):
-        text = path.read_text(encoding="utf-8")
-        expected = not GENERATE["is_for_users"](path) and "\ndeprecated:" not in text
-        for mark in (" (building block)\n", "- k8n.cluster.building_block\n"):
-            assert (mark in text) == expected, f"{path.name}: see Rules in CONTRIBUTING.md"
-
-
 def test_docs_generator_fails_if_a_page_lacks_the_end_marker_of_a_generated_section(tmp_path):
     page = tmp_path / "page.md"
     page.write_text("<!-- checks -->\nstale\n")

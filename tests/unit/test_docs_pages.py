@@ -31,7 +31,7 @@ def test_the_korean_readme_has_the_commands_and_links_of_the_english_one() -> No
 
 
 @pytest.mark.parametrize(
-    "folder", ["playbooks", *(f"plugins/{kind}" for kind in ("callback", "inventory", "lookup", "modules"))]
+    "folder", ["playbooks", *(f"plugins/{kind}" for kind in ("callback", "inventory", "modules"))]
 )  # fmt: skip
 def test_reference_page_lists_every_public_playbook_and_plugin(folder: str) -> None:
     text = read("docs/reference.md")

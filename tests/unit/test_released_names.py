@@ -13,7 +13,6 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import registry, user_variables
-from ansible_collections.k8n.cluster.tests.unit import plugin_files
 
 ROOT = Path(__file__).resolve().parents[2]
 RELEASED = Path(__file__).with_name("released_names.yml")
@@ -48,10 +47,8 @@ def documented_names(root):
     for path in root.glob("roles/*/meta/argument_specs.yml"):
         for entry, spec in load(path.read_bytes())["argument_specs"].items():
             names[f"role {path.parts[-3]} {entry}"] = set(flattened(spec.get("options")))
-    for kind in ("callback", "inventory", "lookup", "modules"):
-        for path in root.glob(f"plugins/{kind}/**/[!_]*.py"):
-            if path.parent.name != kind and path.stem not in plugin_files.redirects(kind):
-                continue
+    for kind in ("callback", "inventory", "modules"):
+        for path in root.glob(f"plugins/{kind}/[!_]*.py"):
             blocks = {
                 name: load(ast.literal_eval(node.value))
                 for node in ast.parse(path.read_bytes()).body
@@ -70,8 +67,7 @@ def documented_names(root):
 
 def current_names():
     names = documented_names(ROOT)
-    checks = registry.REGISTRY.values()
-    names["checks"] = {name for check in checks for name in (check.id, *check.formerly)}
+    names["checks"] = set(registry.REGISTRY)
     names["thresholds"] = set(registry.THRESHOLDS)
     names["variables"] = set(user_variables.KNOWN)
     # Add node_probe's nested return values. Its documentation only refers to the modules that also return them.
@@ -107,7 +103,9 @@ def test_every_released_playbook_option_return_value_and_check_id_still_exists()
     removed = [
         f"{group}: {name}" for group, names in released.items() for name in names - current[group]
     ]
-    assert not removed, f"Keep these working, with a deprecation warning: {sorted(removed)}"
+    assert not removed, (
+        f"Keep these working, or give their upgrade step in the changelog: {sorted(removed)}"
+    )
 
 
 if __name__ == "__main__":

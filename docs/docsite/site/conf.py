@@ -37,8 +37,6 @@ myst_heading_anchors = 3
 OTHERS = (
     "action_plugins",
     "ansible_collections.ansible.",
-    # The targets of the redirects: antsibull-docs writes no page for a module that ansible-doc does not list.
-    "ansible_collections.k8n.cluster.__internal.",
     "ansible_configuration_settings",
     "callback_plugins",
     "common_return_values",

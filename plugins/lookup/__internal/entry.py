@@ -6,10 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: entry
-short_description: Choose between an installation and a plan (building block)
-version_added: 0.6.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Choose between an installation and a plan
+author: The k8n maintainers (@k8n)
 description:
   - Works while the playbook is parsed, before Ansible has the variables of any host.
 options:
@@ -17,21 +15,9 @@ options:
     description: The playbook, V(deploy) or V(converge).
     type: list
     elements: str
-extends_documentation_fragment:
-  - k8n.cluster.building_block
 """
 
-EXAMPLES = r"""
-- name: Install or change the cluster
-  ansible.builtin.import_playbook: "__internal/{{ lookup('k8n.cluster.__internal.entry', 'deploy') }}.yml"
-"""
-
-RETURN = r"""
-_raw:
-  description: V(install) or V(converge).
-  type: list
-  elements: str
-"""
+EXAMPLES = "\n# Only the collection calls this lookup.\n"
 
 from typing import Any
 

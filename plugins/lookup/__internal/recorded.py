@@ -6,10 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: recorded
-short_description: Tell whether the cluster has state files (building block)
-version_added: 0.6.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Tell whether the cluster has state files
+author: The k8n maintainers (@k8n)
 description:
   - Looks for C(.k8n/deployed.json) beside the inventory.
 options:
@@ -17,22 +15,9 @@ options:
     description: With V(ca), the file must also have the cluster's CAs.
     type: list
     elements: str
-extends_documentation_fragment:
-  - k8n.cluster.building_block
 """
 
-EXAMPLES = r"""
-- name: Show whether the cluster is recorded
-  ansible.builtin.debug:
-    msg: "{{ lookup('k8n.cluster.__internal.recorded') }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: Whether it is recorded.
-  type: list
-  elements: bool
-"""
+EXAMPLES = "\n# Only the collection calls this lookup.\n"
 
 from typing import Any
 

@@ -6,10 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: selected
-short_description: Tell whether the command line selects an imported playbook (building block)
-version_added: 0.5.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Tell whether the command line selects an imported playbook
+author: The k8n maintainers (@k8n)
 description:
   - In a user's playbook, C(--tags) and C(--limit) may be meant for other plays. Use this lookup in the C(hosts) of each
     play that would run nevertheless, because it has the tag C(always), imports a role, or targets C(all).
@@ -25,25 +23,9 @@ options:
     description: Whether a tag of the import counts. Disable it outside a play, where those tags are not known yet.
     type: bool
     default: true
-extends_documentation_fragment:
-  - k8n.cluster.building_block
 """
 
-EXAMPLES = r"""
-- name: Check the inventory, unless the cluster is left out
-  hosts: "{{ 'all:localhost' if lookup('k8n.cluster.__internal.selected') else 'all:!all' }}"
-  tags: [always]
-  tasks:
-    - name: Validate the inventory
-      k8n.cluster.inventory_check:
-"""
-
-RETURN = r"""
-_raw:
-  description: Whether the import is selected.
-  type: list
-  elements: bool
-"""
+EXAMPLES = "\n# Only the collection calls this lookup.\n"
 
 from typing import Any
 

@@ -6,10 +6,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: skipped
-short_description: Tell whether the current task is skipped to avoid a fault of Kubespray (building block)
-version_added: 0.6.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Tell whether the current task is skipped to avoid a fault of Kubespray
+author: The k8n maintainers (@k8n)
 description:
   - Use this lookup in the C(when) of the import that runs Kubespray. Ansible then evaluates it for each task and each
     loop item.
@@ -19,22 +17,9 @@ options:
     type: list
     elements: dict
     required: true
-extends_documentation_fragment:
-  - k8n.cluster.building_block
 """
 
-EXAMPLES = r"""
-- name: Run Kubespray
-  ansible.builtin.import_playbook: kubernetes_sigs.kubespray.cluster
-  when: not lookup('k8n.cluster.__internal.skipped', __k8n_skip)
-"""
-
-RETURN = r"""
-_raw:
-  description: Whether the task is skipped.
-  type: list
-  elements: bool
-"""
+EXAMPLES = "\n# Only the collection calls this lookup.\n"
 
 from multiprocessing import current_process, parent_process
 from typing import Any

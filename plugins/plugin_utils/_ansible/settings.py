@@ -15,7 +15,7 @@ FILES_PER_FORK = 4
 FILES_BESIDE = 40
 # The size of an Ansible worker process that holds Kubespray's variables.
 MEMORY_PER_FORK_MB = 100
-# The memory that Ansible's main process needs per host. Preflight takes 0.3 MiB (docs/automation.md); the value is
+# The memory that Ansible's main process needs per host. Preflight takes 0.3 MiB (tests/bench/README.md); the value is
 # rounded up because gathered facts take more.
 MEMORY_PER_HOST_MB = 1
 # The most Ansible forks to recommend per CPU core. Starting a module costs CPU time on the control node, so additional

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Map Kubespray's assertions to the checks that cover them, and deprecated check names to current ids.
+"""Map Kubespray's assertions to the checks that cover them.
 
 Importing registry.py loads every check module. This module avoids that: on first use, it imports only the modules whose
 checks cover a Kubespray assertion.
@@ -13,7 +13,6 @@ checks cover a Kubespray assertion.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from functools import lru_cache
 
 from . import declared
@@ -35,23 +34,7 @@ def asserted() -> dict[str, Check]:
     }
 
 
-@lru_cache(maxsize=1)
-def formerly() -> dict[str, str]:
-    """Map each deprecated check name to the current id."""
-    return {name: check.id for check in asserted().values() for name in check.formerly}
-
-
 def current(name: str) -> str:
-    """Resolve a deprecated check name or a Kubespray assertion id to the current check id."""
+    """Resolve the id of a Kubespray assertion to that of its check. Return any other name as it is."""
     check = asserted().get(name)
-    return check.id if check else formerly().get(name, name)
-
-
-def renamed(variable: str, names: Iterable[str]) -> list[str]:
-    """Return a deprecation warning for each deprecated check name that the user set in `variable`."""
-    return [
-        f"{variable}: {name} is deprecated, and will be removed in version 1.0.0. The check is called "
-        f"{formerly()[name]} now; use that name."
-        for name in dict.fromkeys(names)
-        if name in formerly()
-    ]
+    return check.id if check else name

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
 from .._text.outside import show
-from .._text.words import MistakesError, did_you_mean
+from .._text.words import MistakesError, did_you_mean, nearest
 from . import isolation
 from .assertions import current
 from .listed import ESSENTIAL
@@ -53,8 +53,7 @@ def read(checks: object, thresholds: object) -> Overrides:
     levels: dict[str, str] = {}
     names: dict[str, str] = {}
     for name, value in _entries("k8n_checks", checks, "swap_on: warn", mistakes):
-        # Try the registry first: resolving a deprecated name reads source files, which is too slow to do for every
-        # host.
+        # Try the registry first: resolving an assertion's id reads source files, which is too slow for every host.
         check = name if name in REGISTRY else current(name)
         if (level := _level(name, check, value, mistakes)) is None:
             continue
@@ -126,7 +125,8 @@ def _entries(
 def _level(name: str, check: str, value: object, mistakes: list[str]) -> str | None:
     """Validate the level of `check`, which the user wrote as `name`. If invalid, record an error and return None."""
     if check not in REGISTRY:
-        hint = did_you_mean(name, REGISTRY) or "; docs/reference.md lists all checks."
+        near = " or ".join(nearest(name, REGISTRY))
+        hint = f"; did you mean {near}?" if near else "; docs/reference.md lists all checks."
         mistakes.append(f"k8n_checks: there is no check {show(name)}{hint}")
         return None
     # YAML 1.1 parses an unquoted `off` as false.

@@ -77,7 +77,7 @@ OF_NAMES = _checks(
     ("hostname_mismatch", _BLOCK, "the hostname matches the inventory name"),
     ("hostname_not_in_hosts", _WARN, "/etc/hosts has the host's own name"),
     ("hostname_fqdn_differs", _WARN, "the host's FQDN begins with its hostname"),
-    hostname_invalid={"kubespray": ("stop_if_bad_hostname",), "formerly": ("hostname",)},
+    hostname_invalid={"kubespray": ("stop_if_bad_hostname",)},
     hostname_mismatch={"fixed_by_prepare": "hostname"},
     hostname_not_in_hosts={"fixed_by_prepare": "hosts_line"},
     hostname_fqdn_differs={"fixed_by_prepare": "hosts_line"},
@@ -147,7 +147,6 @@ OF_CONTROLLER = (
         ("become_password_not_given", _WARN, "a become password was given if sudo needs one"),
         limit_without_fact_cache={
             "kubespray": ("stop_if_any_host_not_in_limit_does_not_have_a_fact_cache",),
-            "formerly": ("fact_cache",),
         },
     ),
     *OF_CONFIG_KEYS,

@@ -60,9 +60,8 @@ class Check:
     level, which k8n_checks can override. `place` is its scope, one of PLACES.
 
     `fixed_by_prepare` is the part of the prepare role that fixes the problem, as named in that role's tasks/fixes.yml.
-    `kubespray` has the ids of the Kubespray assertions that detect the same fault. `formerly` has the check's
-    deprecated names. `escalates` marks a warning that blocks in severe cases, so that a crash or timeout of the check
-    blocks too.
+    `kubespray` has the ids of the Kubespray assertions that detect the same fault. `escalates` marks a warning that
+    blocks in severe cases, so that a crash or timeout of the check blocks too.
     """
 
     id: str
@@ -72,7 +71,6 @@ class Check:
     place: str = HOST
     fixed_by_prepare: str | None = None
     kubespray: tuple[str, ...] = ()
-    formerly: tuple[str, ...] = ()
     escalates: bool = False
 
 

@@ -42,7 +42,9 @@ def by_playbook() -> dict[str, Specs]:
     entries = yaml.load(_FILE.read_bytes(), getattr(yaml, "CSafeLoader", yaml.SafeLoader))[
         "argument_specs"
     ]
-    return {playbook: entry["options"] for playbook, entry in entries.items()}
+    found = {playbook: entry["options"] for playbook, entry in entries.items()}
+    # up runs converge, and its help lists only the options of a first installation.
+    return {**found, "up": {**found["converge"], **found["up"]}}
 
 
 def declared(playbook: str = "") -> Specs:

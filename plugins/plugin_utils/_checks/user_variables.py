@@ -25,8 +25,8 @@ PREFIX = "k8n_"
 # run sets them, or a playbook registers them.
 _INTERNAL = (
     "k8n_adopt", "k8n_allow_even_etcd", "k8n_apply", "k8n_apply_result", "k8n_batch", "k8n_etcd_pin", "k8n_images",
-    "k8n_leave", "k8n_maintain_result", "k8n_planned", "k8n_rebuild", "k8n_rejoin", "k8n_restore", "k8n_step_settings",
-    "k8n_up_result", "k8n_verify_after_deploy", "k8n_verify_after_step",
+    "k8n_maintain_result", "k8n_planned", "k8n_step_settings", "k8n_up_result", "k8n_verify_after_deploy",
+    "k8n_verify_after_step",
 )  # fmt: skip
 KNOWN = frozenset(
     name for name in (*_INTERNAL, *playbook_options.declared()) if name.startswith(PREFIX)

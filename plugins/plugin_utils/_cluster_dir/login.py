@@ -21,7 +21,7 @@ from .._ssh.unreachable import unreachable
 from .._text.words import some
 from . import record, up
 
-PLAYBOOK = "k8n.cluster.login"
+PLAYBOOK = "k8n.cluster.__internal.login"
 
 
 class Answer(NamedTuple):

@@ -16,7 +16,7 @@ from .._text.lines import table
 from .._text.words import some
 
 # The CPU seconds that one batch costs: a fixed start, plus a share per inventory host and per host of the batch.
-# Measured with preflight; see docs/automation.md, "Sizing".
+# Measured with preflight; see tests/bench/README.md.
 _START_SECONDS = 2.7  # the docs give 3.6 s, which includes reading a 300-host inventory
 _SECONDS_PER_HOST_OF_THE_INVENTORY = 0.003
 _SECONDS_PER_HOST_OF_THE_BATCH = 0.10

@@ -11,19 +11,28 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 
 from .._kubespray.collection import COLLECTION
 from .._kubespray.contract.declared import Playbook, Tag
 
 Command = list[str]
 KUBESPRAY, SNAPSHOT = "k8n.cluster.kubespray", "k8n.cluster.snapshot"
-DEPLOY, ACTIVATE = "k8n.cluster.deploy", "k8n.cluster.activate"
+DEPLOY, ACTIVATE = "k8n.cluster.deploy", "k8n.cluster.__internal.activate"
 PREPARE, PREFLIGHT = "k8n.cluster.prepare", "k8n.cluster.preflight"
 # Runs preflight, then gathers the facts of all hosts, which a later run with --limit needs.
-PREFLIGHT_WITH_FACTS = "k8n.cluster.preflight_with_facts"
+PREFLIGHT_WITH_FACTS = "k8n.cluster.__internal.preflight_with_facts"
 VERIFY, ADOPT = CHECKS = ("k8n.cluster.verify", "k8n.cluster.adopt")
+_PUBLIC = Path(__file__).resolve().parents[3] / "playbooks"
 # Kubespray's tags for the local load balancer through which each kubelet reaches the API servers.
 BALANCERS = f"{Tag.HAPROXY},{Tag.NGINX}"
+
+
+def named(stored: str) -> str:
+    """Return the full name of one of our playbooks, given the name that plan.json has for it."""
+    if (_PUBLIC / f"{stored}.yml").exists():
+        return f"k8n.cluster.{stored}"
+    return f"k8n.cluster.__internal.{stored.removeprefix('__internal.')}"
 
 
 def extra_vars(**variables: object) -> list[str]:
@@ -32,7 +41,7 @@ def extra_vars(**variables: object) -> list[str]:
 
 def on_hosts(**plays: object) -> Command:
     """Return the command that runs the named plays of restore_hosts.yml, each on the given hosts."""
-    return ["k8n.cluster.restore_hosts", *extra_vars(k8n_rebuild=plays)]
+    return ["k8n.cluster.__internal.restore_hosts", *extra_vars(_k8n_rebuild=plays)]
 
 
 def limit(*hosts: str) -> list[str]:

@@ -129,5 +129,5 @@ def deploy(step: Step) -> Iterator[Command]:
 def own_playbook(step: Step, context: RunContext, *arguments: str) -> Iterator[Command]:
     if step.through:
         yield snapshot(step)
-    yield [f"k8n.cluster.{step.playbook}", *arguments]
+    yield [playbooks.named(step.playbook), *arguments]
     yield from check(step, context, playbooks.VERIFY, *AFTER_STEP)

@@ -28,6 +28,7 @@ from .effects.verdicts import Verdict
 from .messages import Refusal
 from .model import Plan
 from .options import REPAIR
+from .playbooks import named
 from .rollback import wording
 from .step import Step
 
@@ -53,7 +54,7 @@ def lines(
         limit = f" --limit {','.join(step.limited_to)}" if step.limited_to else ""
         tags = f" --tags {step.tags}" if step.tags else ""
         yield (
-            f"   k8n.cluster.{step.playbook}"
+            f"   {named(step.playbook)}"
             if step.is_ours
             else f"   Kubespray's {step.playbook}.yml{limit}{tags}{variables}"
         )

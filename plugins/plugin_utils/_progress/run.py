@@ -26,27 +26,35 @@ from .report import Report, has_rescue, once
 from .state import State
 
 # Actions that start other ansible-playbook processes. They show their own progress and their own advice on failure.
-_SITE, _CLOSING = "k8n.cluster.cluster_site", "k8n.cluster.closing_snapshot"
+_SITE = "k8n.cluster.__internal.setup.cluster_site"
+_CLOSING = "k8n.cluster.__internal.backup.closing_snapshot"
 _PARENTS = (
-    *(f"k8n.cluster.cluster_{name}" for name in ("apply", "maintain", "restore")),
+    "k8n.cluster.__internal.changes.cluster_apply",
+    "k8n.cluster.__internal.maintenance.cluster_maintain",
+    "k8n.cluster.__internal.backup.cluster_restore",
     _SITE,
     _CLOSING,
 )
 # Actions that prompt or pause, during which the status line must not be drawn.
 _PAUSE = frozenset(
     (
-        "pause", "ansible.builtin.pause", "ansible.legacy.pause",
-        "k8n.cluster.cluster_up", "k8n.cluster.cluster_inputs", "k8n.cluster.host_keys", *_PARENTS,
+        "pause",
+        "ansible.builtin.pause",
+        "ansible.legacy.pause",
+        "k8n.cluster.__internal.setup.cluster_up",
+        "k8n.cluster.__internal.setup.cluster_inputs",
+        "k8n.cluster.__internal.setup.host_keys",
+        *_PARENTS,
     )
-)  # fmt: skip
+)
 
 # If a playbook contains this action, it skips Kubespray's wait for Ready nodes by itself while the network plugin is
 # missing, so its resume command needs no extra variable.
-_KNOWS_OF_NETWORK = "k8n.cluster.kubeadm_state"
+_KNOWS_OF_NETWORK = "k8n.cluster.__internal.kubespray.kubeadm_state"
 
 # The progress callback prints the text that the action _SUMMARY returns at the end of a successful run. The action
 # prints the text itself unless the stdout callback is SUMMARY_AT_THE_END.
-_SUMMARY = "k8n.cluster.cluster_summary"
+_SUMMARY = "k8n.cluster.__internal.verify.cluster_summary"
 SUMMARY_AT_THE_END = "k8n.cluster.progress"
 
 # Actions whose messages are shown to the user.

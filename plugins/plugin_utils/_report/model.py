@@ -175,13 +175,11 @@ def build(
     known: Mapping[str, Known] | None = None,
     run: Run | None = None,
     settings: object = None,
-    fixed_ids: Mapping[str, Collection[str] | None] | None = None,
 ) -> Report:
     """Build a report from the registered results of the checks.
 
     `probes` maps each host to its node_probe result. `fixed_by_prepare` maps a host to the parts of the prepare role
-    that will run there; a problem that one of them fixes does not block. `fixed_ids` maps a host to the ids of further
-    problems that prepare fixes.
+    that will run there; a problem that one of them fixes does not block.
 
     `inventory` and `controller` are the results of quorum and controller_check, or None if they did not run. `between`
     are the results of the checks between hosts, and `settings` is that of kubespray_settings. A task that failed
@@ -210,9 +208,7 @@ def build(
                 host,
                 _levels.apply(judged, run.levels_of(host)),
                 (known or {}).get(host, Known()),
-                fixed_by(frozenset(fixed_by_prepare.get(host) or ())).union(
-                    (fixed_ids or {}).get(host) or ()
-                ),
+                fixed_by(frozenset(fixed_by_prepare.get(host) or ())),
                 _measured(probes[host]),
             )
             for host, judged in found.items()

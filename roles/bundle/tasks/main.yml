@@ -9,7 +9,7 @@
 
 # Git stores the URL in the checkout, so credentials in it would travel with the bundle.
 - name: Check that the Kubespray URL has no credentials
-  k8n.cluster.fail_with_fix:
+  k8n.cluster.__internal.guards.fail_with_fix:
     msg: >-
       k8n_kubespray_source contains credentials, which would be copied into the bundle. Remove them from the URL and
       use git's credential store.
@@ -18,11 +18,11 @@
   when: bundle_kubespray_source is match('https?://[^/]*@')
 
 - name: Read the active Kubespray version
-  k8n.cluster.kubespray_settings:
+  k8n.cluster.__internal.kubespray.kubespray_settings:
   register: __bundle_settings
 
 - name: Check that Kubespray is installed
-  k8n.cluster.fail_with_fix:
+  k8n.cluster.__internal.guards.fail_with_fix:
     msg: >-
       No Kubespray is active, and the bundle's contents depend on its version. Install and activate one. If your
       cluster directory already has one, skip the first command.
@@ -33,7 +33,7 @@
   when: __bundle_settings.kubespray is not mapping
 
 - name: Check the tools and the pinned versions
-  k8n.cluster.bundle:
+  k8n.cluster.__internal.kubespray.bundle:
     path: "{{ _bundle_dir }}"
     validate_only: true
   register: __bundle_origin
@@ -86,7 +86,7 @@
       path: "{{ _bundle_own }}"
 
 - name: Fetch the files and images
-  k8n.cluster.bundle:
+  k8n.cluster.__internal.kubespray.bundle:
     path: "{{ _bundle_dir }}"
     machines: "{{ bundle_machines }}"
   register: __bundle

@@ -7,7 +7,7 @@
   register: __bundle_serve_found
 
 - name: Validate the options
-  k8n.cluster.fail_with_fix:
+  k8n.cluster.__internal.guards.fail_with_fix:
     msg: "{{ _bundle_serve_mistakes | join(' ') }}"
     purpose: To create a bundle while you have internet access
     commands: >-

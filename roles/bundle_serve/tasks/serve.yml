@@ -56,7 +56,7 @@
   delay: 1
 
 - name: Check that nginx can read the files
-  k8n.cluster.fail_with_fix:
+  k8n.cluster.__internal.guards.fail_with_fix:
     msg: >-
       nginx cannot read {{ bundle_serve_dir }}/files (status {{ __bundle_serve_file.status }}): it runs as another
       user. Keep the bundle in a directory that all users can enter, such as /srv/bundle, and make it readable.

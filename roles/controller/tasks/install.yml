@@ -7,7 +7,7 @@
   diff: false
   block:
     - name: Create the installation directories
-      k8n.cluster.controller_folders:
+      k8n.cluster.__internal.setup.controller_folders:
         directory: "{{ __controller_plan.directory }}"
         release: "{{ _controller_release }}"
       register: __controller_folders
@@ -22,7 +22,7 @@
       ansible.builtin.include_tasks: kubespray.yml
 
     - name: Choose a Python
-      k8n.cluster.controller_python:
+      k8n.cluster.__internal.setup.controller_python:
         path: "{{ _controller_kubespray }}"
         python: "{{ __controller_plan.python }}"
         directory: "{{ __controller_plan.directory }}"
@@ -48,7 +48,7 @@
         label: "{{ _controller_collection.name }}"
 
     - name: Verify that Kubespray's requirements are installed
-      k8n.cluster.controller_verify:
+      k8n.cluster.__internal.setup.controller_verify:
         path: "{{ _controller_release }}"
         ara: "{{ controller_ara }}"
       register: __controller_verified
@@ -71,7 +71,7 @@
   rescue:
     # Remove only the directories that this run created: other files may have been added next to them meanwhile.
     - name: Remove the incomplete installation
-      k8n.cluster.controller_folders:
+      k8n.cluster.__internal.setup.controller_folders:
         directory: "{{ __controller_plan.directory }}"
         release: "{{ _controller_release }}"
         made: "{{ __controller_folders.made | default([]) }}"

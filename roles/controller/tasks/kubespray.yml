@@ -3,7 +3,7 @@
 ---
 # Fetch by commit, because a branch may have moved on since it was pinned.
 - name: Get a commit of Kubespray
-  k8n.cluster.through_proxy:
+  k8n.cluster.__internal.setup.through_proxy:
     module: ansible.builtin.git
     args:
       repo: "{{ __controller_plan.repository }}"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Plan the Kubespray installation
-  k8n.cluster.controller_plan:
+  k8n.cluster.__internal.setup.controller_plan:
     directory: "{{ controller_dir }}"
     version: "{{ controller_kubespray_version }}"
     source: "{{ controller_kubespray_source }}"

@@ -23,7 +23,7 @@
     mode: "0644"
 
 - name: Install the packages
-  k8n.cluster.through_proxy:
+  k8n.cluster.__internal.setup.through_proxy:
     module: ansible.builtin.pip
     args:
       virtualenv: "{{ _controller_venv }}"

@@ -27,7 +27,7 @@
   diff: false
 
 - name: Show how to activate the installation
-  k8n.cluster.controller_verify:
+  k8n.cluster.__internal.setup.controller_verify:
     path: "{{ _controller_release }}"
     ara: "{{ controller_ara }}"
     activate: "{{ __controller_plan.directory }}/activate"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Validate the options
-  k8n.cluster.cluster_inputs:
+  k8n.cluster.__internal.setup.cluster_inputs:
     path: "{{ init_dir }}"
     nodes: "{{ init_nodes }}"
     control_plane: "{{ init_control_plane }}"
@@ -23,7 +23,7 @@
   register: __init_inputs
 
 - name: Collect the SSH host keys for known_hosts
-  k8n.cluster.host_keys:
+  k8n.cluster.__internal.setup.host_keys:
     path: "{{ __init_inputs.path }}/known_hosts"
     hosts: "{{ __init_inputs.targets }}"
     trust: "{{ init_trust_host_keys }}"
@@ -32,7 +32,7 @@
   register: __init_keys
 
 - name: Create or update the files of the cluster directory
-  k8n.cluster.cluster_directory:
+  k8n.cluster.__internal.setup.cluster_directory:
     path: "{{ __init_inputs.path }}"
     kubespray: "{{ __init_inputs.kubespray_path or omit }}"
     inventory_before: "{{ __init_inputs.inventory_before }}"

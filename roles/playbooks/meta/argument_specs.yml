@@ -229,7 +229,7 @@ argument_specs:
     description:
       - "Example: C(ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=scale)"
       - "Common options: C(k8n_waivers)."
-      - See C(docs/nodes.md).
+      - See C(docs/settings.md).
     options: &kubespray
       k8n_unprotected:
         description: >-
@@ -398,18 +398,19 @@ argument_specs:
     short_description: Create the cluster directory, deploy, then take a snapshot
     description:
       - "Example: C(ansible-playbook k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4 -e k8n_user=admin)"
-      - "Common options: C(kubespray_version), C(k8n_control_plane), C(k8n_trust_host_keys)."
+      - "The cluster: C(k8n_dir), C(k8n_nodes), C(k8n_control_plane) and C(kubespray_version)."
+      - "The SSH login: C(k8n_user), C(k8n_jump_host), and C(k8n_trust_host_keys) or C(k8n_known_hosts)."
       - Add C(-K) for a sudo password, and C(-k) for an SSH password.
-      - See C(docs/install.md).
+      - It passes the options of C(converge) on to that playbook. See C(docs/install.md).
     options:
-      <<: [*init, *converge]
+      <<: [*init, *levels]
 
   maintain:
     short_description: Drain, update, reboot and verify hosts in turn
     description:
       - "Example: C(ansible-playbook k8n.cluster.maintain -b)"
       - "Common options: C(k8n_maintain_update), C(k8n_maintain_reboot)."
-      - See C(docs/nodes.md).
+      - See C(docs/maintenance.md).
     options:
       <<: [*levels, *probes, *health, *budgets, *lock, *workloads]
       k8n_maintain_reboot:
@@ -442,7 +443,7 @@ argument_specs:
     description:
       - "Example: C(ansible-playbook k8n.cluster.reset -b)"
       - "Common options: C(k8n_reset)."
-      - See C(docs/nodes.md).
+      - See C(docs/install.md).
     options:
       <<: [*levels, *snapshot, *lock, *wipe]
       k8n_snapshot_before_reset:
@@ -510,7 +511,7 @@ argument_specs:
     description:
       - "Example: C(ansible-playbook k8n.cluster.batches -e k8n_batches_dir=batches)"
       - "Common options: C(k8n_batch_size), C(k8n_batch_playbook)."
-      - See C(docs/automation.md).
+      - See C(docs/large-sites.md).
     options:
       <<:
         - *hosts
@@ -529,7 +530,7 @@ argument_specs:
     short_description: Combine the results of batches into one report
     description:
       - "Example: C(ansible-playbook k8n.cluster.merge -e k8n_batches_dir=batches)"
-      - See C(docs/automation.md).
+      - See C(docs/large-sites.md).
     options: &merge
       <<: [*preflight, *verify, *audit, *parts]
 
@@ -537,6 +538,6 @@ argument_specs:
     short_description: Run the batches on other machines, then merge
     description:
       - "Example: C(ansible-playbook k8n.cluster.run_batches -e k8n_batch_runners=admin@10.9.0.1)"
-      - See C(docs/automation.md).
+      - See C(docs/large-sites.md).
     options:
       <<: [*merge, *runners]

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 prepare_timeout: 120
-prepare_allow_unsupported_os: false
 
 prepare_python: true
 

@@ -27,12 +27,6 @@ argument_specs:
         type: int
         default: 120
         version_added: 0.1.0
-      prepare_allow_unsupported_os:
-        description:
-          - Deprecated, and will be removed in version 1.0.0. It has no effect.
-        type: bool
-        default: false
-        version_added: 0.1.0
       prepare_python:
         description:
           - Install C(python3) if the host has no Python 3.8 or later, along with C(python3-apt) on hosts that use

@@ -9,7 +9,7 @@
     # others.
     _prepare_rollback_after: "{{ __prepare_timeout | int + 10 * ansible_play_hosts_all | length }}"
   module_defaults:
-    k8n.cluster.host_firewall:
+    k8n.cluster.__internal.prepare.host_firewall:
       name: "{{ prepare_firewall }}"
       ports: "{{ __prepare_rules.ports }}"
       public_ports: "{{ prepare_firewall_ports }}"
@@ -23,7 +23,7 @@
       when: prepare_firewall not in __prepare_host.firewalls.split()
       block:
         - name: Check that no other firewall is active
-          k8n.cluster.host_firewall:
+          k8n.cluster.__internal.prepare.host_firewall:
             name: "{{ prepare_firewall }}"
           check_mode: true
           changed_when: false
@@ -42,7 +42,7 @@
             _prepare_package: "{{ prepare_firewall }}"
 
     - name: Allow SSH and cluster traffic
-      k8n.cluster.host_firewall:
+      k8n.cluster.__internal.prepare.host_firewall:
         name: "{{ prepare_firewall }}"
         enable: false
       register: __prepare_firewall
@@ -51,7 +51,7 @@
     # does not know the connections that the bastion already relays, and would drop the result of a task on a host
     # behind it.
     - name: Enable the firewall
-      k8n.cluster.host_firewall:
+      k8n.cluster.__internal.prepare.host_firewall:
         name: "{{ prepare_firewall }}"
       register: __prepare_enabled
       throttle: 1

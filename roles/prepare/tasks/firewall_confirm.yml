@@ -6,7 +6,7 @@
   ansible.builtin.meta: reset_connection
 
 - name: Cancel the firewall rollback over a new connection
-  k8n.cluster.host_firewall:
+  k8n.cluster.__internal.prepare.host_firewall:
     name: "{{ prepare_firewall }}"
     confirm: "{{ __prepare_enabled.connection }}"
   register: __prepare_confirmed

@@ -1,13 +1,6 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Warn about a deprecated variable
-  ansible.builtin.debug:
-    msg: >-
-      [DEPRECATION WARNING]: prepare_allow_unsupported_os has no effect, because the role accepts any distribution.
-      Remove it from your variables. It will be removed from k8n.cluster in version 1.0.0.
-  when: prepare_allow_unsupported_os | bool
-
 # Evaluate the timeout and the key file now. The blocks below set ansible_ssh_timeout and ansible_ssh_private_key_file
 # from them, which would otherwise be a recursive definition.
 - name: Save the current connection settings

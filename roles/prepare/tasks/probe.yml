@@ -50,7 +50,7 @@
       {{ dict(__prepare_probe.stdout | default('') | regex_findall('k8n_prepare ([^=\s]+)=([^\r\n]*)')) }}
 
 - name: Stop if the SSH user cannot run commands
-  k8n.cluster.fail_with_fix:
+  k8n.cluster.__internal.guards.fail_with_fix:
     msg: >-
       The SSH user could not run a shell command on this host. The output was '{{ __prepare_probe.stdout | trim }}'.
       Give the user a shell or log in as another user (ansible_user).

@@ -3,7 +3,7 @@
 ---
 # Report all errors that would stop this role halfway, one per line, before the host is changed.
 - name: Validate the role's settings for this host
-  k8n.cluster.fail_with_fix:
+  k8n.cluster.__internal.guards.fail_with_fix:
     msg: "{{ _prepare_mistakes.splitlines() | join(' ') }}"
     purpose: For Flatcar or Fedora CoreOS
     commands: >-

@@ -33,7 +33,7 @@
   when: not ansible_check_mode
 
 - name: Refuse an sshd configuration that overrides the limits
-  k8n.cluster.fail_with_fix:
+  k8n.cluster.__internal.guards.fail_with_fix:
     msg: >-
       sshd uses {{ _prepare_sshd_limits | join(' and ') }} instead of the limits in
       /etc/ssh/sshd_config.d/00-k8n.conf. Look for MaxSessions and MaxStartups in /etc/ssh/sshd_config, which must hold

@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
+import shlex
+
 from _cluster import APPLY, KUBESPRAY, assert_etcd_healthy, well
-from _default import ADDRESSES, FIRST, OFFLINE, SPARE
+from _default import ADDRESSES, FIRST, OFFLINE, SECOND, SPARE, THIRD
 from _drill import resume_command, steps
 from _fixes import printed
 from _kubernetes import items, settles
@@ -18,6 +20,38 @@ KILL = (
     f"until pgrep -f 'kubeadm [j]oin'; do sleep 0.2; done; touch {DATA}/witness; "
     "until test -e /var/lib/kubelet/config.yaml; do sleep 0.05; done; pkill -KILL kubeadm"
 )
+ETCDCTL = "/usr/local/bin/etcdctl"
+# An etcdctl that cannot remove a member, and leaves a failed unit behind.
+BROKEN = f"""#!/bin/sh
+case "$*" in *"member remove"*)
+  systemd-run --wait --unit etcd-events sh -c 'echo fatal: cannot open the store; exit 1'; exit 1
+esac
+exec {ETCDCTL}.real "$@"
+"""
+
+
+def replace_member(cluster):
+    """The removal of an etcd member fails in an internal playbook, which shows the host's error. apply resumes."""
+    cluster.listed(ADDRESSES)
+    well(cluster.paste(f"ansible-playbook k8n.cluster.init -e k8n_dir=. {OFFLINE}"))
+    cluster.sets("etcd", [ADDRESSES[0], *ADDRESSES[2:]])
+    assert steps(cluster)[:2] == [("leave", SECOND), ("join", SPARE)]
+
+    for host in (FIRST, THIRD):
+        cluster.said(host, f"cp -p {ETCDCTL} {ETCDCTL}.real; cat > {ETCDCTL} << 'END'\n{BROKEN}END")
+    failed = cluster.paste(f"ANSIBLE_STDOUT_CALLBACK=default {shlex.join(APPLY)} -K")
+    for host in (FIRST, THIRD):
+        cluster.said(host, f"mv {ETCDCTL}.real {ETCDCTL}; systemctl reset-failed")
+    assert failed.code == 2, failed.output[-5000:]
+    evidence = failed.output.partition("ERRORS ON THE HOSTS")[2]
+    assert "cannot open the store" in evidence, failed.output[-5000:]
+    assert_etcd_healthy(cluster, [FIRST, SECOND, THIRD])
+
+    well(cluster.run(*APPLY))
+    assert_etcd_healthy(cluster, [FIRST, THIRD, SPARE])
+    cluster.said(SECOND, f"test ! -e {DATA}")
+    servers = cluster.said(FIRST, "grep etcd-servers /etc/kubernetes/manifests/kube-apiserver.yaml")
+    assert [each for each in ADDRESSES if each in servers] == [ADDRESSES[0], *ADDRESSES[2:]]
 
 
 def failed_join(cluster):

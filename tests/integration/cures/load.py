@@ -28,9 +28,9 @@ COUNTED = """\
 - hosts: node1
   gather_facts: false
   tasks:
-    - k8n.cluster.controller_check:
+    - k8n.cluster.__internal.preflight.controller_check:
       register: controller
-    - k8n.cluster.preflight_report:
+    - k8n.cluster.__internal.preflight.preflight_report:
         probes: {}
         controller: controller
         dest: "{{ k8n_report_dir }}"

@@ -31,18 +31,18 @@
       loop: "{{ gate_facts | default({}) | dict2items }}"
 
     - name: Read and evaluate Kubespray's own checks
-      k8n.cluster.kubespray_assertions:
+      k8n.cluster.__internal.kubespray.kubespray_assertions:
       register: plan
       run_once: true
 
     - name: Run Kubespray's command-based checks
-      k8n.cluster.kubespray_commands:
+      k8n.cluster.__internal.kubespray.kubespray_commands:
         requests: "{{ plan.requests[inventory_hostname] }}"
       register: commands
       when: inventory_hostname in plan.requests
 
     - name: Evaluate Kubespray's own checks
-      k8n.cluster.kubespray_assertions:
+      k8n.cluster.__internal.kubespray.kubespray_assertions:
         measured: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'commands'))) }}"
       register: audit
       run_once: true

@@ -51,7 +51,8 @@ FILES = {
     "password": "WITHHELD",
     "credentials/token": "WITHHELD",
     "group_vars/all/plain.yml": "note: \"{{ lookup('env', 'NOTE') }}\"\nregistry_password: '{{ vault_registry }}'",
-    "apply.yml": "- {hosts: localhost, gather_facts: false, tasks: [k8n.cluster.cluster_apply: path=.k8n/plan.json]}",
+    "apply.yml": "- {hosts: localhost, gather_facts: false,"
+    " tasks: [k8n.cluster.__internal.changes.cluster_apply: path=.k8n/plan.json]}",
     "bin/ssh": '#!/bin/sh\nshift $(($# - 2)); cd "ROOT/nodes/$1" || exit 255; HOME=$PWD exec sh -c "$2"',
     "bin/sudo": '#!/bin/sh\nshift $(($# - 1)); exec sh -c "$1"',
     "bin/kubectl": "#!/bin/sh\nprintf 'node=%s,True,\\n' cp old",
@@ -65,8 +66,8 @@ FILES = {
     f"{ROLES}/download/tasks/main.yml": "- debug: msg={{ registry_password }}{{ note }}",
     f"{OWN}/playbooks/kubespray.yml": UPLOAD + KUBESPRAY,
     **{
-        f"{OWN}/playbooks/{path.name}": FACTS
-        for path in isolated_ansible.CHECKOUT.glob("playbooks/pre*.yml")
+        f"{OWN}/playbooks/{name}.yml": FACTS
+        for name in ("preflight", "prepare", "__internal/preflight_with_facts")
     },
 }
 

@@ -36,7 +36,7 @@ def entries_of(path):
 
 def connects(task):
     action = next((key for key in task if key.count(".") >= 2), "")
-    name = action.split(".", 2)[-1]
+    name = action.rpartition(".")[2]
     if action.startswith("k8n."):
         module = plugin_files.imported("action", name)
         return not issubclass(module.ActionModule, ControllerAction)

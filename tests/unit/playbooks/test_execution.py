@@ -63,9 +63,9 @@ PLAN = """\
       run_once: true
 """
 RENEW = """\
-- import_playbook: k8n.cluster.lock
+- import_playbook: k8n.cluster.__internal.reach_and_lock
 - {hosts: b, gather_facts: false, tasks: TASKS}
-- import_playbook: k8n.cluster.unlock
+- import_playbook: k8n.cluster.__internal.unlock
 """
 WRAPPER = """\
 - hosts: b
@@ -113,7 +113,9 @@ class Site:
         for name in ("prod/.k8n", "locks/a", "locks/b", "home"):
             (root / name).mkdir(parents=True)
         self.script("ssh", 'shift $(($# - 2)); [ "$1" = a ] || exit 255; exec sh -c "$2"')
-        (self.playbooks / "check_kubespray.yml").write_text("- {hosts: all, gather_facts: false}")
+        (self.playbooks / "__internal/check_kubespray.yml").write_text(
+            "- {hosts: all, gather_facts: false}"
+        )
         (self.playbooks / "plan.yml").write_text(PLAN)
         (self.directory / "hosts").write_text(HOSTS.format(root=root))
         (self.directory / "ansible.cfg").write_text(CONFIG)
@@ -189,7 +191,9 @@ def assert_one_log_and_summary(site, output, summary):
 
 
 def test_default_callback_ends_with_the_cause_of_a_failed_step_and_prints_the_stop_once(site):
-    refusal = {"k8n.cluster.fail_with_fix": {"msg": "disk full", "commands": ["df"]}}
+    refusal = {
+        "k8n.cluster.__internal.guards.fail_with_fix": {"msg": "disk full", "commands": ["df"]}
+    }
     site.plan(refusal)
     output = site.run("wrapper.yml", code=2)
     assert output.count("STOPPED") == 1
@@ -339,9 +343,16 @@ def test_only_one_of_two_concurrent_applies_gets_the_cluster_lock(site):
     holder = rf"locked by \S+@\S+ since [\d: -]+ UTC \(k8n.cluster.apply, pid {winner.pid}\)"
     assert re.search(holder, loser.output())
     assert "STEP 1" not in loser.output()
-    assert "found on a." in site.run("k8n.cluster.lock", "--limit", "b", code=2)
-    site.run("k8n.cluster.lock", "--check", code=0)
-    site.run("k8n.cluster.lock", "-e", re.findall(r"k8n_break_lock=\w+", loser.output())[0], code=0)
+    assert "found on a." in site.run(
+        "k8n.cluster.__internal.reach_and_lock", "--limit", "b", code=2
+    )
+    site.run("k8n.cluster.__internal.reach_and_lock", "--check", code=0)
+    site.run(
+        "k8n.cluster.__internal.reach_and_lock",
+        "-e",
+        re.findall(r"k8n_break_lock=\w+", loser.output())[0],
+        code=0,
+    )
 
     site.proceed()
     assert winner.wait(SECONDS) == 0, winner.output()
@@ -440,14 +451,6 @@ def test_apply_under_ansible_runner_streams_step_output_and_emits_one_recap_even
     assert done.rc == 0
     assert site.log(".pid")
     assert events.count("playbook_on_stats") == 1
-
-
-def test_deprecated_cluster_steps_lookup_still_runs_each_plan_step_once(site):
-    site.plan(LOGS)
-    hosts = f"{{{{ lookup('k8n.cluster.cluster_steps', '{site.directory}/.k8n/plan.json') }}}}"
-    (site.directory / "old.yml").write_text(json.dumps([{"hosts": hosts, "gather_facts": False}]))
-    assert "DEPRECATION" in site.run("old.yml", code=0)
-    assert site.log() == ["step  1"]
 
 
 def test_apply_with_several_steps_writes_one_log_and_prints_one_summary(site):

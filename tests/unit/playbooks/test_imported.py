@@ -177,7 +177,9 @@ def test_selected_import_starts_with_its_checks(folder: Path, options: tuple[str
 def test_kubespray_runs_if_the_import_is_selected(
     folder: Path, options: tuple[str], tasks: list[str]
 ) -> None:
-    run = Run(folder, site(folder, str(PLAYBOOKS / "parts/kubespray_if_selected.yml")), *options)
+    run = Run(
+        folder, site(folder, str(PLAYBOOKS / "__internal/kubespray_if_selected.yml")), *options
+    )
     assert run.code == 0, run.output
     assert [name for name in run.tasks if name.startswith("Kubespray")] == tasks
 

@@ -61,7 +61,7 @@ def test_no_play_before_kubespray_ignores_an_unreachable_host():
     plays = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/kubespray.yml").read_text())
     before = plays[: [play["name"] for play in plays].index("Run Kubespray")]
     assert [play["name"] for play in before if "ignore_unreachable" in play] == []
-    assert before[-1]["ansible.builtin.import_playbook"] == "parts/all_hosts.yml"
+    assert before[-1]["ansible.builtin.import_playbook"] == "__internal/all_hosts.yml"
 
 
 def test_kubespray_does_not_start_if_a_guard_cannot_reach_a_host(tmp_path):

@@ -53,7 +53,7 @@ def mock_collection(root):
     plugin_files.path("action", "kubeadm_state", target).write_text(
         MOCK.replace("workload_test", "kubeadm_state")
     )
-    playbook = target / "playbooks/maintain_hosts.yml"
+    playbook = target / "playbooks/__internal/maintain_hosts.yml"
     playbook.write_text(
         playbook.read_text().replace("ansible.builtin.reboot", "k8n.cluster.reboot")
     )

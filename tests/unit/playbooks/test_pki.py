@@ -34,7 +34,9 @@ def keep(folder: Path, *heads: str) -> str:
         "hosts": "member",
         "gather_facts": False,
         "vars": {"_k8n_heads": [*heads], "_k8n_pki": f"{folder}/kept"},
-        "tasks": [{"import_tasks": str(isolated_ansible.CHECKOUT / "playbooks/tasks/pki.yml")}],
+        "tasks": [
+            {"import_tasks": str(isolated_ansible.CHECKOUT / "playbooks/__internal/tasks/pki.yml")}
+        ],
     }
     (folder / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": hosts}}))
     (folder / "site.yml").write_text(yaml.safe_dump([play]))

@@ -14,6 +14,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import playbooks
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible, static_etcd
 
 
@@ -43,7 +44,7 @@ pytestmark = [
 
 def run(root, playbook, *options, code=0, **variables):
     given = {"k8n_snapshot_dir": "kept", "_k8n_archive": "{{ bin_dir }}/../upload", **variables}
-    arguments = ["-i", "hosts.json", f"k8n.cluster.{playbook}", "-e", json.dumps(given)]
+    arguments = ["-i", "hosts.json", playbooks.named(playbook), "-e", json.dumps(given)]
     done = isolated_ansible.ansible(root, "playbook", *arguments, *options, ANSIBLE_PIPELINING="1")
     assert done.returncode == code, done.stdout[-2000:]
     return done.stdout
@@ -62,7 +63,7 @@ def test_three_etcd_members_are_restored_from_an_encrypted_snapshot_and_a_lost_o
         hosts[0].etcdctl("put", "/registry/a", "after")
         names = ["n1", "n2", "n3"]
         step = {"members": names, "heads": names, "sources": ["n1"], "snapshot": str(snapshot)}
-        given = {"k8n_restore": step, "k8n_snapshot_identity": "key"}
+        given = {"_k8n_restore": step, "k8n_snapshot_identity": "key"}
 
         # First make the snapshot upload fail on one host. etcd must then keep running on all hosts.
         output = run(
@@ -74,7 +75,7 @@ def test_three_etcd_members_are_restored_from_an_encrypted_snapshot_and_a_lost_o
         run(tmp_path, "etcd_restore", **given)
         # Simulate a lost disk: the member is down, and the others elect a leader.
         hosts[0].manifest.rename(hosts[0].root / "etcd.yaml.stopped")
-        run(tmp_path, "etcd_rejoin", k8n_rejoin={"members": ["n1"]})
+        run(tmp_path, "etcd_rejoin", _k8n_rejoin={"members": ["n1"]})
         for host in hosts:
             assert host.etcdctl("get", "/registry/a", "--print-value-only") == "before\n"
             assert host.etcdctl("member", "list").count(", false") == 3
@@ -102,7 +103,7 @@ def test_snapshot_taken_without_quorum_restores_data_and_clears_nospace_alarm(tm
         _while_running, snapshot = sorted((tmp_path / "kept").glob("*.gz"))
         (first.data / "member/snap/db").write_text("/registry/damaged")
         step = {"members": ["n1", "n2"], "heads": [], "sources": ["n1"], "snapshot": str(snapshot)}
-        run(tmp_path, "etcd_restore", k8n_restore=step)
+        run(tmp_path, "etcd_restore", _k8n_restore=step)
         assert second.etcdctl("put", "/registry/b", "new") == "OK\n"
         assert second.etcdctl("get", "/registry/a", "--print-value-only") == "kept\n"
 
@@ -121,7 +122,9 @@ def test_restore_is_refused_unless_the_snapshots_secrets_encryption_key_is_insta
         keys.write_text(old.replace("b2xk", "bmV3"))
         (snapshot,) = (tmp_path / "kept").glob("*.gz")
         step = {"members": ["n1"], "heads": ["n1"], "sources": ["n1"], "snapshot": str(snapshot)}
-        assert "lacks the encryption key" in run(tmp_path, "etcd_restore", code=2, k8n_restore=step)
+        assert "lacks the encryption key" in run(
+            tmp_path, "etcd_restore", code=2, _k8n_restore=step
+        )
         assert host.manifest.exists()
-        run(tmp_path, "etcd_restore", k8n_restore={**step, "install_key": True})
+        run(tmp_path, "etcd_restore", _k8n_restore={**step, "install_key": True})
         assert (keys.read_text(), server.exists()) == (old, True)

@@ -84,8 +84,10 @@ FILES = {
     f"{KUBESPRAY}/playbooks/ansible_version.yml": "- hosts: all\n",
     f"{KUBESPRAY}/playbooks/cluster.yml": "- {hosts: n1, gather_facts: false, any_errors_fatal: true, "
     "roles: [kubespray_defaults, runtime]}\n",
-    "site.yml": "- import_playbook: k8n.cluster.reach\n- import_playbook: kubernetes_sigs.kubespray.cluster\n",
-    "own.yml": "- import_playbook: k8n.cluster.reach\n- {hosts: n1, gather_facts: false, tasks: [command: 'false']}\n",
+    "site.yml": "- import_playbook: k8n.cluster.__internal.reach\n"
+    "- import_playbook: kubernetes_sigs.kubespray.cluster\n",
+    "own.yml": "- import_playbook: k8n.cluster.__internal.reach\n"
+    "- {hosts: n1, gather_facts: false, tasks: [command: 'false']}\n",
 }
 
 

@@ -78,7 +78,7 @@ def flat(
             # If the imported file's name is a template, scan every file that it could select. Their names appear as
             # quoted strings in it.
             for one in re.findall(r"'(\w+)'", name) or [Path(name).stem]:
-                path = PLAYBOOKS / "tasks" / f"{one}.yml"
+                path = PLAYBOOKS / "__internal/tasks" / f"{one}.yml"
                 yield from flat(yaml.safe_load(path.read_text()), own, more)
             continue
         within = [part for part in ("block", "rescue", "always") if part in task]

@@ -17,13 +17,17 @@ import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._batches import batches
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
+from ansible_collections.k8n.cluster.tests.unit.plugin_files import fqcn
 
 PLAYBOOKS = Path(collection.__file__).resolve().parents[3] / "playbooks"
 CLUSTER = ":".join(("k8s_cluster", "kube_control_plane", "kube_node", "etcd", "calico_rr"))
 
 
 def entries(name: str) -> list[dict[str, Any]]:
-    found: list[dict[str, Any]] = yaml.safe_load((PLAYBOOKS / f"{name}.yml").read_text())
+    """Read a playbook or a task file. __internal/ may be left out of a name that no public playbook has."""
+    path = PLAYBOOKS / f"{name}.yml"
+    path = path if path.exists() else PLAYBOOKS / f"__internal/{name}.yml"
+    found: list[dict[str, Any]] = yaml.safe_load(path.read_text())
     return found
 
 
@@ -50,15 +54,34 @@ def tasks(name: str) -> Iterator[dict[str, Any]]:
     sorted(
         {path.stem for path in PLAYBOOKS.glob("*.yml")}
         # These playbooks read no node variables.
-        - {"controller", "dynamic_groups", "init", "unlock", "unpack", "up"}
+        - {"controller", "dynamic_groups", "init", "unpack", "up"}
         # These import one of the next two.
         - {"converge", "deploy"}
         | {"__internal/converge", "__internal/install"}
+        # These are run by name. The import also loads the callback that prints the evidence of a failure.
+        | {
+            "activate",
+            "api_endpoint",
+            "begin_change",
+            "etcd_leave",
+            "etcd_rejoin",
+            "etcd_restore",
+            "etcd_servers",
+        }
+        | {
+            "etcd_v2_off",
+            "guarded",
+            "login",
+            "maintain_hosts",
+            "preflight_before_prepare",
+            "preflight_with_facts",
+        }
+        | {"restore_hosts", "rollback", "uncordon"}
     ),
 )
 def test_kubesprays_groups_are_created_before_any_variable_is_read(name):
     while name != "dynamic_groups":
-        first = re.search(r"k8n\.cluster\.(\w+)", imports(name)[0])
+        first = re.search(r"k8n\.cluster\.(?:__internal\.)?(\w+)", imports(name)[0])
         assert first, f"{name}.yml must import k8n.cluster.dynamic_groups first."
         name = first[1]
 
@@ -66,28 +89,28 @@ def test_kubesprays_groups_are_created_before_any_variable_is_read(name):
 def test_deploy_runs_preflight_before_and_after_prepare_and_verifies_last() -> None:
     first, *rest = imports("__internal/install")
     assert first == (
-        "{{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.check_kubespray' }}"
+        "{{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.__internal.check_kubespray' }}"
     )
     assert rest == [
         "bastion.yml",
         "lock.yml",
         "choices.yml",
-        "k8n.cluster.preflight_before_prepare",
+        "k8n.cluster.__internal.preflight_before_prepare",
         "lock.yml",
         "choices.yml",
         "prepare.yml",
         "{{ 'install_checked.yml' if ansible_check_mode else 'install_prepared.yml' }}",
-        "k8n.cluster.unlock",
+        "k8n.cluster.__internal.unlock",
     ]
     assert imports("__internal/install_prepared") == [
         "preflight.yml",
         "k8n.cluster.kubespray",
-        "k8n.cluster.activate",
+        "k8n.cluster.__internal.activate",
         "k8n.cluster.verify",
         "",
     ]
     *_before, verify, snapshot = entries("__internal/install_prepared")
-    assert "k8n.cluster.closing_snapshot" in snapshot["tasks"][0]
+    assert "k8n.cluster.__internal.backup.closing_snapshot" in snapshot["tasks"][0]
     assert verify["vars"] == {"k8n_verify_after_deploy": True}
 
 
@@ -99,21 +122,26 @@ def test_deploy_runs_preflight_before_and_after_prepare_and_verifies_last() -> N
     ],
 )  # fmt: skip
 def test_playbooks_that_change_hosts_or_state_take_the_lock_and_release_it(name):
-    assert {"k8n.cluster.lock", "__internal/lock.yml", "lock.yml"} & {*imports(name)}
-    assert imports(name)[-1] == "k8n.cluster.unlock"
+    assert {"k8n.cluster.__internal.reach_and_lock", "__internal/lock.yml", "lock.yml"} & {
+        *imports(name)
+    }
+    assert imports(name)[-1] == "k8n.cluster.__internal.unlock"
 
 
 def test_kubespray_playbook_runs_the_audit_first_and_takes_ignore_assert_errors_from_it() -> None:
     first, *_between, last, _hosts, _reset, _dns, _unlock = imports("kubespray")
     assert first == "k8n.cluster.audit"
-    assert "lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster'))" in last
+    assert (
+        "lookup('k8n.cluster.__internal.kubespray_playbook', k8n_playbook | default('cluster'))"
+        in last
+    )
     assert entries("kubespray")[-5]["vars"] == {
         "ignore_assert_errors": "{{ __k8n_ignore_assert_errors }}",
         "__k8n_ignore_assert_errors": False,
         "__k8n_skip": {},
         "kubespray_any_errors_fatal": True,
     }
-    assert imports("audit")[0] == "k8n.cluster.check_kubespray"
+    assert imports("audit")[0] == "k8n.cluster.__internal.check_kubespray"
 
 
 def test_only_the_preflight_before_prepare_tolerates_problems_that_prepare_will_fix() -> None:
@@ -122,7 +150,7 @@ def test_only_the_preflight_before_prepare_tolerates_problems_that_prepare_will_
     lenient = [name for name in both if any(entry.get("vars") for entry in entries(name))]
     assert lenient == ["preflight_before_prepare"]
     for name in both:
-        assert imports(name.removeprefix("__internal/"))[2] == "__internal/bastion.yml"
+        assert imports(name.removeprefix("__internal/"))[2].endswith("bastion.yml")
         play = entries(name)[-1]
         assert play["hosts"].split() == if_selected(f"k8n_hosts | default('{CLUSTER}')").split()
         parts = [task.get("ansible.builtin.import_tasks") for task in play["tasks"]]
@@ -137,10 +165,12 @@ def test_playbook_starts_with_an_inventory_check_whose_failure_stops_all_hosts(n
         True,
     )
     check = inventory["tasks"][0]
-    assert check.get("ansible.builtin.import_tasks", "tasks/inventory.yml") == "tasks/inventory.yml"
+    assert check.get("ansible.builtin.import_tasks", "tasks/inventory.yml").endswith(
+        "tasks/inventory.yml"
+    )
     # prepare does not require a control plane in the inventory, because new workers may be in a separate inventory
     # until they join.
-    assert check.get("k8n.cluster.inventory_check") == (
+    assert check.get("k8n.cluster.__internal.preflight.inventory_check") == (
         {"prepare": {"control_plane": False}, "renew": {"all_hosts": True}}.get(name)
     )
 
@@ -160,7 +190,7 @@ def test_preflight_and_verify_end_with_a_fail_task_if_there_are_blocking_problem
     # The fail task must come last, except for the tasks that record and report a successful run.
     after = list(tasks(where))[list(tasks(where)).index(last) + 1 :]
     actions = [[key for key in task if "." in key] for task in after]
-    told = [[f"k8n.cluster.{name}"] for name in ("host_drift", "cluster_record", "cluster_summary")]
+    told = [[fqcn(name)] for name in ("host_drift", "cluster_record", "cluster_summary")]
     told.insert(1, ["ansible.builtin.import_tasks"])
     assert actions == told * (where == "tasks/judge")
     assert (last["when"], last["run_once"], last["any_errors_fatal"]) == (counted, True, True)
@@ -173,7 +203,9 @@ def test_probe_results_are_passed_to_the_checks_and_the_report() -> None:
         next(key for key in task if key.startswith("k8n.")): task for task in tasks("tasks/report")
         if any(key.startswith("k8n.") for key in task)
     }  # fmt: skip
-    report = given["k8n.cluster.preflight_report"]["k8n.cluster.preflight_report"]
+    report = given["k8n.cluster.__internal.preflight.preflight_report"][
+        "k8n.cluster.__internal.preflight.preflight_report"
+    ]
     for module in (
         "controller_check",
         "between_check",
@@ -181,29 +213,37 @@ def test_probe_results_are_passed_to_the_checks_and_the_report() -> None:
         "peer_probe",
         "mirror_check",
     ):
-        probes = given[f"k8n.cluster.{module}"][f"k8n.cluster.{module}"]["probes"]
+        probes = given[fqcn(module)][fqcn(module)]["probes"]
         assert probes == "{{ _k8n_probes }}"
     assert report["probes"] == "{{ _k8n_probes }}"
-    assert report["controller"] == given["k8n.cluster.controller_check"]["register"]
+    assert (
+        report["controller"]
+        == given["k8n.cluster.__internal.preflight.controller_check"]["register"]
+    )
     assert report["quorum"] == given["k8n.cluster.quorum"]["register"]
     assert report["between"] == [
-        given["k8n.cluster.between_check"]["register"],
-        given["k8n.cluster.deployed_check"]["register"],
-        given["k8n.cluster.peer_probe"]["register"],
-        given["k8n.cluster.mirror_check"]["register"],
+        given["k8n.cluster.__internal.preflight.between_check"]["register"],
+        given["k8n.cluster.__internal.verify.deployed_check"]["register"],
+        given["k8n.cluster.__internal.preflight.peer_probe"]["register"],
+        given["k8n.cluster.__internal.preflight.mirror_check"]["register"],
     ]
     # mirror_check gets its own earlier result as `before`, so that the second preflight of deploy can reuse the first
     # one's.
-    mirror = given["k8n.cluster.mirror_check"]
-    assert mirror["k8n.cluster.mirror_check"]["before"] == mirror["register"]
+    mirror = given["k8n.cluster.__internal.preflight.mirror_check"]
+    assert mirror["k8n.cluster.__internal.preflight.mirror_check"]["before"] == mirror["register"]
     assert report["checks"] == "{{ __k8n_wanted.run.levels }}"
     assert report["host_checks"] == "{{ __k8n_wanted.levels }}"
-    assert given["k8n.cluster.peer_probe"]["when"] == [
+    assert given["k8n.cluster.__internal.preflight.peer_probe"]["when"] == [
         "__k8n_wanted.run.between is truthy",
         "not __k8n_wanted.run.batch",
     ]
-    assert given["k8n.cluster.mirror_check"]["when"][0] == "not __k8n_wanted.run.batch"
-    peers = given["k8n.cluster.peer_probe"]["k8n.cluster.peer_probe"]
+    assert (
+        given["k8n.cluster.__internal.preflight.mirror_check"]["when"][0]
+        == "not __k8n_wanted.run.batch"
+    )
+    peers = given["k8n.cluster.__internal.preflight.peer_probe"][
+        "k8n.cluster.__internal.preflight.peer_probe"
+    ]
     assert peers["thresholds"] == report["thresholds"] == "{{ __k8n_wanted.run.thresholds }}"
     assert peers["fail"] is False
 
@@ -244,12 +284,12 @@ def test_merge_evaluates_batch_results_with_the_same_tasks_as_a_single_run(
 ) -> None:
     template, given = chosen(playbook)
     assert template == (
-        f"tasks/{{{{ 'keep' if k8n_batch | default(false) | bool else '{judges}' }}}}.yml"
+        f"__internal/tasks/{{{{ 'keep' if k8n_batch | default(false) | bool else '{judges}' }}}}.yml"
     )
     assert set(given["_k8n_kept"]) == merged == set(batches.MERGED[f"k8n.cluster.{playbook}"])
     [play] = [
         play for play in entries("merge") for task in play.get("tasks", ())
-        if task.get("ansible.builtin.import_tasks") == f"tasks/{judges}.yml"
+        if task.get("ansible.builtin.import_tasks") == f"__internal/tasks/{judges}.yml"
     ]  # fmt: skip
     assert f"== 'k8n.cluster.{playbook}'" in play["hosts"]
     read = {**play["vars"], **play["tasks"][0].get("vars", {})}
@@ -264,9 +304,7 @@ def test_audit_run_as_a_batch_skips_the_play_that_applies_the_waivers() -> None:
 
 def arguments(name: str, module: str) -> dict[str, Any]:
     """Return the arguments that a playbook passes to a module."""
-    (found,) = (
-        task[f"k8n.cluster.{module}"] for task in tasks(name) if f"k8n.cluster.{module}" in task
-    )
+    (found,) = (task[fqcn(module)] for task in tasks(name) if fqcn(module) in task)
     return dict(found)
 
 
@@ -283,8 +321,12 @@ def test_adopt_runs_verify_without_comparing_against_the_existing_state_files() 
     assert arguments("tasks/judge", "cluster_record")["adopt"] == "{{ _k8n_take_all | bool }}"
     # In adopt, the first host_drift task runs in check mode, and the second writes the state only if no finding blocks.
     # If the first one wrote it, manual changes would go unreported.
-    judges, takes = (task for task in tasks("tasks/judge") if "k8n.cluster.host_drift" in task)
-    assert judges["k8n.cluster.host_drift"]["adopt"] == "{{ _k8n_take_all | bool }}"
+    judges, takes = (
+        task for task in tasks("tasks/judge") if "k8n.cluster.__internal.verify.host_drift" in task
+    )
+    assert (
+        judges["k8n.cluster.__internal.verify.host_drift"]["adopt"] == "{{ _k8n_take_all | bool }}"
+    )
     assert judges["check_mode"] == "{{ _k8n_take_all | bool or omit }}"
     assert takes["when"] == "_k8n_take_all | bool"
     assert arguments("tasks/judge", "cluster_record")["installed"] == (
@@ -311,7 +353,7 @@ def test_renew_handles_control_plane_hosts_serially_and_stops_on_failure() -> No
     )  # fmt: skip
     assert others["hosts"].endswith(":!kube_control_plane")
     for play in (heads, others):
-        assert play["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/renew.yml"
+        assert play["tasks"][0]["ansible.builtin.import_tasks"] == "__internal/tasks/renew.yml"
 
 
 def test_etcd_endpoints_are_updated_one_api_server_at_a_time_and_stop_on_failure() -> None:
@@ -337,7 +379,7 @@ def test_etcd_member_removal_runs_on_a_remaining_member(
     (tmp_path / "hosts").write_text("[etcd]\na\nb\n")
     given = [{**play, "tasks": []} for play in plays]
     (tmp_path / "play.yml").write_text(yaml.safe_dump(given))
-    extra = ["-e", json.dumps({"k8n_leave": leave})] if leave else []
+    extra = ["-e", json.dumps({"_k8n_leave": leave})] if leave else []
     ran = isolated_ansible.ansible(
         tmp_path, "playbook", "-i", "hosts", "play.yml", "--list-hosts", *extra
     )
@@ -427,7 +469,7 @@ def test_snapshot_play_always_matches_one_host(
     assert ran.stdout.split("hosts (1):")[1].split() == [host]
     # The play's first task must be inventory_check, which fails if the play fell back to localhost because the
     # inventory has no control plane.
-    assert "k8n.cluster.inventory_check" in play["tasks"][0]
+    assert "k8n.cluster.__internal.preflight.inventory_check" in play["tasks"][0]
 
 
 def test_snapshot_is_fetched_without_become_and_is_not_logged() -> None:

@@ -40,7 +40,9 @@ class ActionModule(ControllerAction):
                 "files": files,
             },
         }
-        result = self._execute_module("k8n.cluster.settings_probe", options, task_vars=task_vars)
+        result = self._execute_module(
+            "k8n.cluster.__internal.changes.settings_probe", options, task_vars=task_vars
+        )
         asked = [
             *(["addons", "calico"] if arguments["addons"] else []),
             *(["files"] if files else []),

@@ -82,7 +82,9 @@ class ActionModule(ControllerAction):
         if not trials:
             return []
         result = self._execute_module(
-            "k8n.cluster.argument_guard", {**arguments, "trials": trials}, task_vars=task_vars
+            "k8n.cluster.__internal.guards.argument_guard",
+            {**arguments, "trials": trials},
+            task_vars=task_vars,
         )
         if fits(result, _SHAPE) and len(result["outcomes"]) == len(trials):
             return list(result["outcomes"])

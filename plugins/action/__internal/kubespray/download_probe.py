@@ -45,7 +45,9 @@ class ActionModule(ControllerAction):
         )
         fetch = {"fetch": True, "sources": json.dumps(sources)} if sources else {}
         result = self._execute_module(
-            "k8n.cluster.download_probe", {"expected": expected, **fetch}, task_vars=task_vars
+            "k8n.cluster.__internal.kubespray.download_probe",
+            {"expected": expected, **fetch},
+            task_vars=task_vars,
         )
         if result.get("complete") is True:
             return {"complete": True, "reason": "", "changed": result.get("changed") is True}

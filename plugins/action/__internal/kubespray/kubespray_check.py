@@ -77,7 +77,8 @@ class ActionModule(ControllerAction):
             mistakes += (
                 Fix(f"{why} {fix.text}", fix.commands) for why, fix in filter(None, refusals)
             )
-        mistakes += waiver_variable.read(self._loader, self._templar, task_vars)[1]
+        waivers, invalid = waiver_variable.read(self._loader, self._templar, task_vars)
+        mistakes += [*invalid, *waiver_variable.unknown(waivers)]
         if "k8n_playbook" in task_vars and "k8n_playbook" not in load_extra_vars(self._loader):
             mistakes.append(
                 "k8n_playbook works only as an extra variable (-e k8n_playbook=...), since Ansible chooses the "

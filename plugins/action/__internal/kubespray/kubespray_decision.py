@@ -14,14 +14,12 @@ import textwrap
 from typing import Any, ClassVar
 
 from ansible.utils.vars import load_extra_vars
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import deprecations
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import (
     decide,
     text,
     waiver_variable,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit.waivers import BY_INVENTORY
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     bulleted,
@@ -40,7 +38,6 @@ class ActionModule(ControllerAction):
     spec: ClassVar = {
         "audit": {"type": "dict", "required": True},
         "told": {"type": "list", "elements": "dict"},
-        "even_etcd_allowed": {"type": "bool", "default": False},
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -54,11 +51,6 @@ class ActionModule(ControllerAction):
         by_inventory = waiver_variable.by_inventory(
             task_vars["groups"].get("etcd", ()), task_vars["hostvars"]
         )
-        if "even_etcd_allowed" in self._task.args:
-            advice = "Add even_etcd to k8n_waivers, or set allow_even_etcd in the inventory."
-            deprecations.warn_option("kubespray_decision", "even_etcd_allowed", advice)
-        if arguments["even_etcd_allowed"]:
-            by_inventory = [BY_INVENTORY]
         mistakes = mistakes or waiver_variable.differing(
             task_vars["ansible_play_hosts_all"], task_vars["hostvars"]
         )

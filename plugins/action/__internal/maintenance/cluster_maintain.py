@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 from collections.abc import Mapping
 from functools import partial
@@ -53,7 +52,7 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         if arguments["report_to"]:
-            _report(Path(arguments["report_to"]), task_vars)
+            child.report(arguments["report_to"], _results(task_vars))
             return {"hosts": []}
         parent, check_mode = Parent(self._loader, self._task), self._task.check_mode
         request = self._request(parent, task_vars)
@@ -113,11 +112,11 @@ class ActionModule(ControllerAction):
         )
 
 
-def _report(path: Path, task_vars: Mapping[str, Any]) -> None:
+def _results(task_vars: Mapping[str, Any]) -> dict[str, Any]:
     hosts = {
         host: task_vars["hostvars"].raw_get(host) for host in task_vars["ansible_play_hosts_all"]
     }
     results = {name: task_vars.get(f"__k8n_{name}", {}) for name in survey.REGISTERED_ONCE}
     for name in survey.REGISTERED:
         results[name] = {host: each.get(f"__k8n_{name}") for host, each in hosts.items()}
-    path.write_text(json.dumps(results, default=str), encoding="utf-8")
+    return results

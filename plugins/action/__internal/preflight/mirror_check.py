@@ -54,7 +54,9 @@ class ActionModule(ControllerAction):
             "wants": wants,
         }
         host = str(self._task.delegate_to or task_vars["inventory_hostname"])
-        result = self._execute_module("k8n.cluster.mirror_check", told, task_vars=task_vars)
+        result = self._execute_module(
+            "k8n.cluster.__internal.preflight.mirror_check", told, task_vars=task_vars
+        )
         answers = mirror.answered(result.get("found"), wants)
         if not answers:
             why = str(result.get("msg") or "it returned an unexpected result")

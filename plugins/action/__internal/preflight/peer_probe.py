@@ -127,5 +127,5 @@ def _checked(
     thresholds, more = report.thresholds(arguments["thresholds"])
     mistakes += more
     if mistakes:
-        raise RefusedError("", f"k8n.cluster.peer_probe: {'; '.join(mistakes)}.")
+        raise RefusedError("", f"peer_probe: {'; '.join(mistakes)}.")
     return ports, thresholds

@@ -14,7 +14,6 @@ from typing import Any, ClassVar
 from ansible import constants as C
 from ansible.release import __version__ as ansible_version
 from ansible.utils.display import Display
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import deprecations
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels
@@ -50,7 +49,6 @@ class ActionModule(ControllerAction):
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
         "fixed_by_prepare": {"type": "raw", "default": {}},
-        "mended": {"type": "raw", "default": {}},
         "controller": {"type": "raw"},
         "quorum": {"type": "raw"},
         "diagnosis": {"type": "raw"},
@@ -66,14 +64,9 @@ class ActionModule(ControllerAction):
         "dest": {"type": "path"},
     }
     results = ("controller", "diagnosis", "quorum", "settings")
-    results_of_hosts = ("probes", "fixed_by_prepare", "mended", "evidence")
+    results_of_hosts = ("probes", "fixed_by_prepare", "evidence")
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        if "mended" in self._task.args:
-            advice = (
-                "Use fixed_by_prepare, which takes parts of the prepare role instead of check ids."
-            )
-            deprecations.warn_option("preflight_report", "mended", advice)
         try:
             overrides = levels.read(arguments["checks"], arguments["thresholds"])
             host_levels = {
@@ -98,7 +91,6 @@ class ActionModule(ControllerAction):
             known,
             run,
             arguments["settings"],
-            fixed_ids=arguments["mended"],
         )
         diagnosis = (arguments["diagnosis"] or {}).get("diagnosis", {})
         explained = diagnosed.explain(report, diagnosis.get("hosts", ()))

@@ -22,7 +22,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import (
     run_settings,
     targets,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.assertions import renamed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waiver_variable
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import whose_cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
@@ -62,7 +61,7 @@ class ActionModule(ControllerAction):
         waivers, ended = waiver_variable.read(self._loader, self._templar, task_vars)
         # An invalid waiver is only a warning here, where waivers just lower the severity of checks. The audit of
         # Kubespray's assertions is the task that rejects it.
-        for text in ended:
+        for text in (*ended, *waiver_variable.unknown(waivers)):
             display.warning(text)
         waived = [waiver.check for waiver in waivers]
         # Hosts usually share these values, so parse each distinct value once, and group errors by host.
@@ -121,9 +120,6 @@ def _read(
     checks: object, thresholds: object, waived: Sequence[str]
 ) -> tuple[levels.Overrides, list[str]]:
     """Parse the check levels and thresholds, and apply the waivers. Return them with a list of errors."""
-    if isinstance(checks, Mapping):
-        for text in renamed("k8n_checks", map(str, checks)):
-            display.warning(text)
     try:
         overrides = levels.read(checks, thresholds)
     except levels.LevelsError as exc:

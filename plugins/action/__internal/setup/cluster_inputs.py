@@ -235,7 +235,7 @@ def _hosts(
 
 
 def _connection_details(host: nodes.Target) -> dict[str, Any]:
-    """Return a host's connection details in the format of k8n.cluster.host_keys."""
+    """Return a host's connection details in the format of k8n.cluster.__internal.setup.host_keys."""
     return {
         name: value
         for name, value in asdict(host).items()

@@ -12,7 +12,6 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import deprecations
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import pin, selection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
@@ -81,14 +80,9 @@ class ActionModule(ControllerAction):
                 f"No installed Python is suitable; one will be downloaded into {plan.directory / pythons.HOME}"
                 + (asks if self._task.check_mode and not agreed else "")
             )
-        missing = [path for path in (home, *home.parents) if not os.path.exists(path)]
         return {
             **plan.facts(),
             "download_python": agreed or downloads,
-            "first_missing": deprecations.warn_on_use(
-                str(missing[-1]) if missing else "",
-                "The return value first_missing is deprecated. Use k8n.cluster.controller_folders.",
-            ),
             "changed": plan.changes and self._task.check_mode,
             **({"diff": plan.diff()} if plan.changes else {}),
         }

@@ -19,5 +19,7 @@ class ActionModule(ControllerAction):
     spec: ClassVar = LOGIN
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        result = self._execute_module("k8n.cluster.deprecated_apis", arguments, task_vars=task_vars)
+        result = self._execute_module(
+            "k8n.cluster.__internal.upgrade.deprecated_apis", arguments, task_vars=task_vars
+        )
         return {"requested": result.get("requested")}

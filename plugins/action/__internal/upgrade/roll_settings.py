@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import op
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import options
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import STEP
 
-_HOOK = Path(__file__).resolve().parents[4] / "playbooks/tasks/after_node_upgrade.yml"
+_HOOK = Path(__file__).resolve().parents[4] / "playbooks/__internal/tasks/after_node_upgrade.yml"
 
 
 class ActionModule(ControllerAction):

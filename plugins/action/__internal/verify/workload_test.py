@@ -90,6 +90,6 @@ class ActionModule(ControllerAction):
         directories = {name: variables[name] for name in LOGIN if name in variables}
         arguments = {"step": step, "request": request, **directories}
         result: Mapping[str, Any] = self._execute_module(
-            "k8n.cluster.workload_agent", arguments, task_vars=task_vars
+            "k8n.cluster.__internal.verify.workload_agent", arguments, task_vars=task_vars
         )
         return result

@@ -7,12 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_recovery
-short_description: Recover an etcd member after data loss (building block)
-version_added: 0.1.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Recover an etcd member after data loss
+author: The k8n maintainers (@k8n)
 description:
-  - Implements the steps of the playbooks C(k8n.cluster.etcd_restore) and C(k8n.cluster.etcd_rejoin), which
+  - Implements the steps of the playbooks C(etcd_restore) and C(etcd_rejoin), which
     C(k8n.cluster.apply) runs. C(k8n.cluster.plan) reports which playbook is safe to use.
   - It deletes nothing. The member's old data is kept in its data directory as C(member.before-TIME).
   - V(restored) and V(followed) are not idempotent.
@@ -20,19 +18,14 @@ description:
     manifest is kept as C(etcd.yaml.stopped) in O(kube_config_dir).
   - Requires root privileges (C(become)).
 extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
-  - k8n.cluster.building_block
-attributes:
-  check_mode:
-    support: none
 options:
   state:
     description: The desired state of the etcd member.
     type: str
     required: true
     choices:
-      checked: Nothing changes. Fails if O(fingerprints) or O(required_bytes) rule out a restore. Added in 0.2.0.
+      checked: Nothing changes. Fails if O(fingerprints) or O(required_bytes) rule out a restore.
       stopped: The member is stopped.
       empty: The member is stopped and its data is moved aside. Fails if another member is still running.
       restored: The member forms a new single-member cluster from its own data or from O(archive). Fails if
@@ -40,50 +33,43 @@ options:
       left: The member has no data and is removed from the etcd cluster.
       joined: The member has joined the cluster, first as a learner, and has replicated the data.
       followed: For a control plane host, which need not be a member. Its pods restart and read the restored etcd.
-      pruned: Members that are not in O(peers) and do not respond are removed. Added in 0.3.0.
-      readmitted: As V(pruned), then the one missing member is added again, not yet started. Added in 0.3.0.
+      pruned: Members that are not in O(peers) and do not respond are removed.
+      readmitted: As V(pruned), then the one missing member is added again, not yet started.
       readdressed: For any node. If the network plugin keeps address records in etcd, pods that are newer than O(taken)
-        restart. Added in 0.3.0.
+        restart.
   component:
     description: For V(stopped), what to stop. V(followed) starts the API server again.
     type: str
     choices: [etcd, kube-apiserver]
     default: etcd
-    version_added: 0.3.0
   read_revision:
     description: For V(stopped), whether to read the revision. That fails if the database is damaged.
     type: bool
     default: true
-    version_added: 0.3.0
   taken:
     description: For V(readdressed), the time in the snapshot's manifest. If it is empty, all pods count as newer.
     type: str
     default: ""
-    version_added: 0.3.0
   archive:
     description: For V(restored), the path on the host of a snapshot of this cluster, created by
-      C(k8n.cluster.etcd_snapshot).
+      C(etcd_snapshot).
     type: path
   fingerprints:
-    description: For V(checked), the C(ca_keys) or C(fingerprints) returned by C(k8n.cluster.snapshot_store).
+    description: For V(checked), the C(ca_keys) or C(fingerprints) returned by C(snapshot_store).
     type: dict
-    version_added: 0.2.0
   required_bytes:
     description: For V(checked), the free space required in the data directory. Defaults to the size of the current
       database.
     type: int
-    version_added: 0.2.0
   peers:
     description: The peer URLs of the other members. Required with kubeadm, whose manifest does not list them.
     type: list
     elements: str
     default: []
-    version_added: 0.2.0
   kube_cert_dir:
     description: Kubespray's variable C(kube_cert_dir).
     type: path
     default: /etc/kubernetes/ssl
-    version_added: 0.2.0
   timeout:
     description: Timeout for each restore, start or join operation, in seconds.
     type: float
@@ -94,27 +80,7 @@ seealso:
     link: https://etcd.io/docs/v3.6/op-guide/recovery/
 """
 
-EXAMPLES = r"""
-- name: Rejoin a member that has lost its data
-  k8n.cluster.etcd_recovery:
-    state: "{{ item }}"
-  loop: [left, joined]
-  become: true
-"""
-
-RETURN = r"""
-peer_url:
-  description: The member's peer URL.
-  returned: for O(state=checked)
-  type: str
-  sample: https://192.0.2.11:2380
-  version_added: 0.2.0
-revision:
-  description: The last revision in the member's database, V(0) if it has no data.
-  returned: for O(state=stopped)
-  type: int
-  sample: 48211
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 import signal
 from typing import Any, Mapping

@@ -7,10 +7,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_snapshot
-short_description: Take and verify an etcd snapshot (building block)
-version_added: 0.1.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Take and verify an etcd snapshot
+author: The k8n maintainers (@k8n)
 description:
   - Saves a snapshot on an etcd member, restores it into a temporary etcd instance on the same host, and counts the
     keys. It fails if the restored instance has fewer than 90% of the live cluster's keys.
@@ -21,12 +19,7 @@ description:
   - The playbook C(k8n.cluster.snapshot) fetches the result.
   - Must run with root privileges (C(become)) on a host where Kubespray installed etcd.
 extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
   - k8n.cluster.places.programs
-  - k8n.cluster.building_block
-attributes:
-  check_mode:
-    support: none
 options:
   path:
     description: The directory to create for C(etcd.tar.gz), accessible only to root. The directory must not exist
@@ -42,43 +35,21 @@ options:
     description: Strings that describe the cluster in the manifest, such as its name and versions.
     type: dict
     default: {}
-    version_added: 0.2.0
   kube_config_dir:
     description: Kubespray's variable C(kube_config_dir).
     type: path
     default: /etc/kubernetes
-    version_added: 0.2.0
   kube_cert_dir:
     description: Kubespray's variable C(kube_cert_dir).
     type: path
     default: /etc/kubernetes/ssl
-    version_added: 0.2.0
   timeout:
     description: Timeout for saving the snapshot, and again for the test restore, in seconds.
     type: float
     default: 600.0
 """
 
-EXAMPLES = r"""
-- name: Take a snapshot of etcd
-  k8n.cluster.etcd_snapshot:
-    path: /var/tmp/before-the-upgrade
-    certificates: [/etc/ssl/etcd/ssl, /etc/kubernetes/ssl]
-  become: true
-"""
-
-RETURN = r"""
-key_count:
-  description: The number of keys in the restored snapshot.
-  returned: success
-  type: int
-  sample: 1260
-bytes:
-  description: The size of the archive.
-  returned: success
-  type: int
-  sample: 4194304
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 import shutil
 from pathlib import Path

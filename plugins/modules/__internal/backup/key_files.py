@@ -7,15 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: key_files
-short_description: Read or write the keys in a certificate directory (building block)
-version_added: 0.3.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Read or write the keys in a certificate directory
+author: The k8n maintainers (@k8n)
 description:
   - Copies a cluster's keys to a reinstalled host without storing them on the control node. Use it with C(no_log).
-extends_documentation_fragment:
-  - k8n.cluster.attributes.host
-  - k8n.cluster.building_block
 options:
   path:
     description: The directory.
@@ -27,26 +22,11 @@ options:
     elements: str
     required: true
   files:
-    description: The RV(files) of another host, to write. Without this option, the directory is read.
+    description: The C(files) of another host, to write. Without this option, the directory is read.
     type: dict
 """
 
-EXAMPLES = r"""
-- name: Read the etcd certificates
-  k8n.cluster.key_files:
-    path: /etc/ssl/etcd/ssl
-    patterns: ["*.pem"]
-  become: true
-  no_log: true
-  register: certificates
-"""
-
-RETURN = r"""
-files:
-  description: The content of each file in base64, by name.
-  returned: without O(files)
-  type: dict
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from pathlib import Path
 

@@ -7,22 +7,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: api_endpoint
-short_description: Point kubeconfigs away from the first control plane host (building block)
-version_added: 0.1.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Point kubeconfigs away from the first control plane host
+author: The k8n maintainers (@k8n)
 description:
   - Without a load balancer, kubeadm writes the address of the first control plane host into C(admin.conf) on the
     other control plane hosts, and into the ConfigMaps that new hosts use to join. No Kubespray playbook updates this
     address.
   - This module replaces it with the current host's address, and restarts the components that used the old address. If
     the cluster has a load balancer, nothing changes.
-  - The playbook C(k8n.cluster.api_endpoint) runs this module on one control plane host at a time.
+  - The playbook C(api_endpoint) runs this module on one control plane host at a time.
   - Requires root privileges (C(become)).
 extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
-  - k8n.cluster.building_block
 options:
   first:
     description:
@@ -37,21 +33,7 @@ options:
     default: 300.0
 """
 
-EXAMPLES = r"""
-- name: Make new hosts join through this host
-  k8n.cluster.api_endpoint:
-    first: true
-  become: true
-"""
-
-RETURN = r"""
-moved:
-  description: The files and ConfigMaps that pointed to another host.
-  returned: success
-  type: list
-  elements: str
-  sample: [/etc/kubernetes/admin.conf, kube-public/cluster-info]
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 import signal
 

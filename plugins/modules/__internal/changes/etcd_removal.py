@@ -7,20 +7,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_removal
-short_description: Remove an etcd member (building block)
-version_added: 0.1.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Remove an etcd member
+author: The k8n maintainers (@k8n)
 description:
   - Runs on the host of a remaining member. It removes the member only if all other members are healthy, then waits
     until they are healthy again. It succeeds if the member was already removed.
-  - The removed member's host is not cleaned up. The playbook C(k8n.cluster.etcd_leave), which C(k8n.cluster.apply)
+  - The removed member's host is not cleaned up. The playbook C(etcd_leave), which C(k8n.cluster.apply)
     runs after a snapshot, does the cleanup.
   - Must run with root privileges (C(become)) on a host where Kubespray installed etcd.
 extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
   - k8n.cluster.places.programs
-  - k8n.cluster.building_block
 options:
   member:
     description: The member id in hexadecimal, as shown by C(etcdctl member list).
@@ -32,16 +28,7 @@ options:
     default: 60.0
 """
 
-EXAMPLES = r"""
-- name: Remove an etcd member
-  k8n.cluster.etcd_removal:
-    member: 26f2568bdb1ee078
-  become: true
-"""
-
-RETURN = r"""
-# Returns only the changed status.
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from pathlib import Path
 

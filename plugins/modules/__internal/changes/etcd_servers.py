@@ -7,24 +7,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_servers
-short_description: Update the etcd endpoints of an API server (building block)
-version_added: 0.1.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Update the etcd endpoints of an API server
+author: The k8n maintainers (@k8n)
 description:
   - After etcd membership changes, Kubespray's C(cluster.yml) updates C(kubeadm-config.yaml) on each control plane
     host, but the API servers keep using the old endpoints. This module updates only C(--etcd-servers) in the host's
     API server manifest.
   - It waits until the API server responds again, so that the next host can be updated safely.
-  - The playbook C(k8n.cluster.etcd_servers) runs this module on one control plane host at a time.
+  - The playbook C(etcd_servers) runs this module on one control plane host at a time.
   - Requires root privileges (C(become)).
 extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
-  - k8n.cluster.building_block
-attributes:
-  check_mode:
-    support: none
 options:
   first:
     description:
@@ -38,16 +31,7 @@ options:
     default: 300.0
 """
 
-EXAMPLES = r"""
-- name: Update the etcd endpoints on the first control plane host
-  k8n.cluster.etcd_servers:
-    first: true
-  become: true
-"""
-
-RETURN = r"""
-# Returns only the changed status.
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 import signal
 

@@ -7,16 +7,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: settings_activate
-short_description: Put changed settings into effect (building block)
-version_added: 0.3.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Put changed settings into effect
+author: The k8n maintainers (@k8n)
 description:
   - Runs the follow-ups of a plan, and restarts what has not loaded its configuration. It needs C(become).
 extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
-  - k8n.cluster.building_block
 options:
   follow_ups:
     description: The follow-ups of a step in C(plan.json) that are for this host.
@@ -33,21 +29,7 @@ options:
     default: /etc/containerd
 """
 
-EXAMPLES = r"""
-- name: Put changed settings into effect
-  k8n.cluster.settings_activate:
-    restart: components
-  become: true
-"""
-
-RETURN = r"""
-stale:
-  description: What needed a restart after the follow-ups.
-  returned: success
-  type: list
-  elements: str
-  sample: [kube-scheduler]
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import CONFIGURED

@@ -7,34 +7,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_evidence
-short_description: Read the errors on a host that may explain a failure (building block)
-version_added: 0.5.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Read the errors on a host that may explain a failure
+author: The k8n maintainers (@k8n)
 description:
   - Reads the failed units, the logs and events of the pods in C(kube-system), edited system objects, firewall
     counters, the kernel log and the disks, for at most eight seconds. It needs root, but no API server.
   - The action plugin supplies Kubespray's directories, validates the result and masks the secrets in it.
 extends_documentation_fragment:
-  - k8n.cluster.attributes
   - k8n.cluster.places.login
-  - k8n.cluster.building_block
 """
 
-EXAMPLES = r"""
-- name: Read the errors on the host
-  k8n.cluster.__internal.evidence.host_evidence:
-  become: true
-"""
-
-RETURN = r"""
-records:
-  description: The errors and their sources. The format is private.
-  returned: success
-  type: list
-  elements: dict
-  sample: []
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN

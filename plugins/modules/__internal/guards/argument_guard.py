@@ -7,10 +7,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: argument_guard
-short_description: Try feature gates and flags on the binaries to be installed (building block)
-version_added: 0.3.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Try feature gates and flags on the binaries to be installed
+author: The k8n maintainers (@k8n)
 description:
   - Fails if the downloaded kubelet, or a control plane image in containerd, rejects a feature gate, a flag or an
     admission plugin of this host's variables. It needs C(become).
@@ -18,9 +16,7 @@ description:
   - On an installed node, it also fails if a binary is present but cannot be run, unless C(k8n_confirm) names the
     variable.
 extends_documentation_fragment:
-  - k8n.cluster.attributes.host
   - k8n.cluster.places.programs
-  - k8n.cluster.building_block
 options:
   trials:
     description: What to try. The action plugin sets this option.
@@ -28,20 +24,7 @@ options:
     elements: dict
 """
 
-EXAMPLES = r"""
-- name: Try feature gates and flags on the binaries to be installed
-  k8n.cluster.argument_guard:
-  become: true
-"""
-
-RETURN = r"""
-rejected:
-  description: For each trial, what was rejected. V(null) if the trial could not run.
-  returned: success
-  type: list
-  elements: str
-  sample: [""]
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import PROGRAMS

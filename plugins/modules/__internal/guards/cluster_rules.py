@@ -7,32 +7,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_rules
-short_description: Delete the cluster's packet filter rules (building block)
-version_added: 0.6.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Delete the cluster's packet filter rules
+author: The k8n maintainers (@k8n)
 description:
   - Deletes the iptables chains and nftables tables of Kubernetes and its network plugins, and the rules that refer
     to them. The host's own rules and policies stay. This module must run as root.
-extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
-  - k8n.cluster.building_block
 """
 
-EXAMPLES = r"""
-- name: Delete the cluster's packet filter rules
-  k8n.cluster.__internal.guards.cluster_rules:
-  become: true
-"""
-
-RETURN = r"""
-commands:
-  description: The programs that have changed rules.
-  returned: success
-  type: list
-  elements: str
-  sample: [iptables-nft-restore]
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._firewall import cluster_rules

@@ -7,17 +7,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: download_probe
-short_description: Check whether a host already has Kubespray's downloads (building block)
-version_added: 0.2.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Check whether a host already has Kubespray's downloads
+author: The k8n maintainers (@k8n)
 description:
   - Compares the files in C(local_release_dir) with Kubespray's checksums, extracted files with their archives, and the
     container runtime's image tags with Kubespray's list. It downloads only with O(fetch).
-  - It needs the host's facts and C(become). With C(k8n_full_run), it checks nothing and RV(complete) is V(false).
-extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
-  - k8n.cluster.building_block
+  - It needs the host's facts and C(become). With C(k8n_full_run), it checks nothing and C(complete) is V(false).
 options:
   expected:
     description: The files and images to look for. The action plugin sets this option.
@@ -28,37 +23,12 @@ options:
         and then pulls the images. Ignored in check mode, behind a proxy and with other container runtimes.
     type: bool
     default: false
-    version_added: 0.3.0
   sources:
     description: Where to download from. The action plugin sets this option.
     type: str
-    version_added: 0.3.0
 """
 
-EXAMPLES = r"""
-- name: Check the downloaded files and images
-  k8n.cluster.download_probe:
-  become: true
-  register: downloaded
-"""
-
-RETURN = r"""
-complete:
-  description: Whether all files and images were verified on the host, or fetched.
-  returned: success
-  type: bool
-  sample: false
-reason:
-  description: Why RV(complete) is V(false); otherwise empty.
-  returned: success
-  type: str
-  sample: /tmp/releases/kubelet-1.35.4-amd64 is missing or differs
-cached_images:
-  description: The value of Kubespray's C(kubeadm_images) for a run without a control plane host.
-  returned: for a worker with C(download_run_once) or C(download_force_cache)
-  type: dict
-  version_added: 0.5.0
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 import json
 from functools import partial

@@ -7,20 +7,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubespray_commands
-short_description: Run Kubespray's command-based checks in one round trip (building block)
-version_added: 0.1.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Run Kubespray's command-based checks in one round trip
+author: The k8n maintainers (@k8n)
 description:
-  - Runs the commands requested by C(k8n.cluster.kubespray_assertions) on a host. They come from Kubespray tasks that
+  - Runs the commands requested by C(kubespray_assertions) on a host. They come from Kubespray tasks that
     are marked read-only (C(changed_when) is false), such as the cgroup and ping tests.
   - A failed command is returned as a result and does not fail the task.
-extends_documentation_fragment:
-  - k8n.cluster.attributes.host
-  - k8n.cluster.building_block
 options:
   requests:
-    description: This host's entry in the C(requests) returned by C(k8n.cluster.kubespray_assertions).
+    description: This host's entry in the C(requests) returned by C(kubespray_assertions).
     type: list
     elements: dict
     required: true
@@ -43,32 +38,7 @@ options:
     default: 20
 """
 
-EXAMPLES = r"""
-- name: Run the command-based checks
-  k8n.cluster.kubespray_commands:
-    requests: "{{ plan.requests[inventory_hostname] }}"
-  register: commands
-  when: inventory_hostname in plan.requests
-"""
-
-RETURN = r"""
-results:
-  description: One result for each item of O(requests), in the same order.
-  type: list
-  elements: dict
-  returned: success
-  contains:
-    request:
-      description: The request.
-      type: dict
-    result:
-      description: The result in the format of M(ansible.builtin.command) or M(ansible.builtin.stat), for use in
-        conditions.
-      type: dict
-  sample:
-    - request: {kind: stat, path: /usr/local/bin/calicoctl.sh}
-      result: {changed: false, stat: {exists: false}}
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._commands import run_read_only

@@ -7,10 +7,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: certificate_renewal
-short_description: Renew Kubernetes certificates that expire soon (building block)
-version_added: 0.1.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Renew Kubernetes certificates that expire soon
+author: The k8n maintainers (@k8n)
 description:
   - If a kubeadm certificate expires soon, C(kubeadm certs renew all) renews all of them. The host's API server,
     controller manager, scheduler and kube-vip are then restarted, because they read some certificates only at
@@ -22,9 +20,7 @@ description:
   - The playbook C(k8n.cluster.renew) runs this module on one control plane host at a time.
   - Requires root privileges (C(become)).
 extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
   - k8n.cluster.places
-  - k8n.cluster.building_block
 options:
   days:
     description: Renew certificates that expire within this number of days.
@@ -36,20 +32,7 @@ options:
     default: 300.0
 """
 
-EXAMPLES = r"""
-- name: Renew certificates that expire within a month
-  k8n.cluster.certificate_renewal:
-  become: true
-"""
-
-RETURN = r"""
-renewed:
-  description: The files whose certificates were about to expire, earliest expiry first.
-  returned: success
-  type: list
-  elements: str
-  sample: [/etc/kubernetes/admin.conf, /etc/kubernetes/ssl/apiserver.crt]
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 import signal
 

@@ -7,10 +7,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubelet_login
-short_description: Replace an expired kubelet client certificate (building block)
-version_added: 0.1.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Replace an expired kubelet client certificate
+author: The k8n maintainers (@k8n)
 description:
   - The kubelet rotates its own client certificate. If the certificate expires while the host is powered off, the
     kubelet cannot renew it and fails to start.
@@ -18,33 +16,13 @@ description:
     and restarts the kubelet.
   - The playbook C(k8n.cluster.renew) runs it on all nodes.
   - Requires root privileges (C(become)).
-extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
-  - k8n.cluster.building_block
 options:
   kubeconfig:
     description: The output of C(kubeadm kubeconfig user) for this node, generated on a control plane host.
     type: str
 """
 
-EXAMPLES = r"""
-- name: Check whether the kubelet client certificate has expired
-  k8n.cluster.kubelet_login:
-  become: true
-"""
-
-RETURN = r"""
-ended:
-  description: Whether the client certificate had expired.
-  returned: success
-  type: bool
-  sample: false
-node:
-  description: The node name. It comes only from the inventory, so that a host cannot choose its own identity.
-  returned: success
-  type: str
-  sample: node-10-10-1-3
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.renewal import (

@@ -7,17 +7,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_drain
-short_description: Drain or uncordon a node (building block)
-version_added: 0.2.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Drain or uncordon a node
+author: The k8n maintainers (@k8n)
 description:
   - Runs kubectl as root on a control plane host, against that host's own API server.
   - Like Kubespray's drain, it deletes C(emptyDir) data.
 extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
-  - k8n.cluster.building_block
 options:
   node:
     description: The name of the node. Required to drain or uncordon.
@@ -26,7 +22,7 @@ options:
     description:
       - Whether to cordon and drain the node, or to uncordon it.
       - V(recorded) notes on this host how ready the workloads of O(nodes) are. V(recovered) waits until they are that
-        ready again, and deletes the note. Both were added in 0.3.0.
+        ready again, and deletes the note.
     type: str
     required: true
     choices: [drained, uncordoned, recorded, recovered]
@@ -35,33 +31,27 @@ options:
     type: list
     elements: str
     default: []
-    version_added: 0.3.0
   wait:
     description: The time limit of V(recovered) in seconds. With V(0), the workloads are not checked.
     type: int
     default: 600
-    version_added: 0.3.0
   accept:
     description: Workloads for which V(recovered) does not wait, as C(NAMESPACE/NAME).
     type: list
     elements: str
     default: []
-    version_added: 0.3.0
   progress:
     description: Whether to print the pods, budgets or workloads that take longer than a few seconds.
     type: bool
     default: false
-    version_added: 0.3.0
   leader_wait:
     description: Seconds that V(recorded) first waits at most for an active controller manager and scheduler.
     type: int
     default: 0
-    version_added: 0.4.0
   force:
     description: Whether to delete pods that have no controller. Otherwise such a pod fails the drain.
     type: bool
     default: true
-    version_added: 0.6.0
   pod_selector:
     description: A label selector that limits the drain.
     type: str
@@ -95,28 +85,7 @@ options:
         default: false
 """
 
-EXAMPLES = r"""
-- name: Drain a node
-  k8n.cluster.node_drain:
-    node: node5
-    state: drained
-    attempts: [{grace_period: 300, timeout: 360s}]
-  become: true
-"""
-
-RETURN = r"""
-node:
-  description: The name of the node.
-  returned: success
-  type: str
-waiting:
-  description: What the module was waiting for. With O(state=recorded), what a drain may wait for.
-  returned: always
-  type: list
-  elements: str
-  version_added: 0.3.0
-  sample: [StatefulSet shop/db (1 of 2 ready)]
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from contextlib import suppress
 from typing import Any, Callable, Sequence
@@ -167,7 +136,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
-    places = Places(f"{given['bin_dir']}/kubectl", f"{given['kube_config_dir']}/admin.conf")
+    places = Places.of(given)
     flags = [f"--cache-dir={module.tmpdir}", *(["--dry-run=client"] if module.check_mode else [])]
 
     def kubectl(arguments: Sequence[str]) -> Any:

@@ -7,10 +7,8 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: mirror_check
-short_description: Check that offline mirrors provide Kubespray's downloads (building block)
-version_added: 0.1.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Check that offline mirrors provide Kubespray's downloads
+author: The k8n maintainers (@k8n)
 description:
   - Downloads every file that Kubespray needs from C(files_repo) and verifies it against Kubespray's checksum. The
     files are not kept.
@@ -20,9 +18,6 @@ description:
   - The task's host checks the mirrors on behalf of all hosts. Run the module once, with C(run_once). It transfers as
     much data as one host downloads during installation.
   - It never fails. It changes nothing.
-extends_documentation_fragment:
-  - k8n.cluster.attributes.host
-  - k8n.cluster.building_block
 options:
   probes:
     description:
@@ -32,7 +27,7 @@ options:
     required: true
   settings:
     description:
-      - The result of C(k8n.cluster.kubespray_settings).
+      - The result of C(kubespray_settings).
       - Pass the dictionary or the name of the registered variable.
     type: raw
     required: true
@@ -52,52 +47,7 @@ options:
     type: dict
 """
 
-EXAMPLES = r"""
-- name: Probe the hosts
-  k8n.cluster.node_probe:
-    fail: false
-  register: probe
-
-- name: Read Kubespray's settings
-  k8n.cluster.kubespray_settings:
-  register: settings
-  run_once: true
-
-- name: Check the mirrors
-  k8n.cluster.mirror_check:
-    probes: probe
-    settings: settings
-  register: mirror
-  run_once: true
-
-- name: Fail unless every file and image is available
-  ansible.builtin.assert:
-    that: mirror.cluster.problems == []
-  run_once: true
-"""
-
-RETURN = r"""
-hosts:
-  description: Always empty, because the findings apply to all hosts. Included to match the format of
-    C(k8n.cluster.between_check).
-  type: dict
-  returned: always
-  sample: {}
-cluster:
-  description: The check results, with the same keys as the C(cluster) returned by C(k8n.cluster.between_check).
-  type: dict
-  returned: always
-  sample:
-    problems: []
-    passed: [mirror_file_wrong, mirror_image_missing]
-    unknown: []
-    skipped: []
-asked:
-  description: Identifies the set of checked files and images, for use with O(before).
-  type: str
-  returned: if a host checked the mirrors
-  sample: 5f70bf18a086007016e948b04aed3b82103a36bea41755b6cddfaf10ace3c6ef
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._host.mirror import collect

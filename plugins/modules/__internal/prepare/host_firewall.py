@@ -7,21 +7,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_firewall
-short_description: Allow cluster traffic in ufw or firewalld, and enable it (building block)
-version_added: 0.2.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Allow cluster traffic in ufw or firewalld, and enable it
+author: The k8n maintainers (@k8n)
 description:
   - Adds the rules, removes those of an earlier run that no longer apply, and enables the firewall. Other rules stay.
   - Before it enables the firewall, it allows the SSH ports and starts a timer that disables the firewall again. To
     cancel the timer, call the module with O(confirm) over a new connection.
   - The role P(k8n.cluster.prepare#role) does both. It needs root, systemd, and ufw or firewalld 0.9 or later.
-extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
-  - k8n.cluster.building_block
-attributes:
-  diff_mode:
-    support: full
 options:
   name:
     description: The firewall. The module fails if the other one is active.
@@ -66,58 +58,12 @@ options:
     type: int
     default: 120
   confirm:
-    description: The RV(connection) value returned by the call that enabled the firewall. If set, the module only
+    description: The C(connection) value returned by the call that enabled the firewall. If set, the module only
       cancels the rollback timer.
     type: str
 """
 
-EXAMPLES = r"""
-- name: Enable ufw
-  k8n.cluster.host_firewall:
-    name: ufw
-    ports: [10250/tcp, 4789/udp]
-    pod_subnets: [10.233.64.0/18]
-  become: true
-  register: firewall
-
-- name: Close the connection
-  ansible.builtin.meta: reset_connection
-
-- name: Keep ufw enabled
-  k8n.cluster.host_firewall:
-    name: ufw
-    confirm: "{{ firewall.connection }}"
-  become: true
-  when: firewall.unconfirmed
-"""
-
-RETURN = r"""
-before:
-  description: The state of the firewall and this module's rules before the call, one per line.
-  type: str
-  returned: success, without O(confirm)
-  sample: "ufw: inactive, disabled at boot\n"
-after:
-  description: The state of the firewall and this module's rules after the call.
-  type: str
-  returned: success, without O(confirm)
-  sample: "ufw: active, enabled at boot\nallow from 10.233.64.0/18\n"
-enabled:
-  description: Whether the firewall is active and starts at boot.
-  type: bool
-  returned: success, without O(confirm)
-  sample: true
-unconfirmed:
-  description: Whether a call with O(confirm) must follow.
-  type: bool
-  returned: success, without O(confirm)
-  sample: true
-connection:
-  description: The addresses and ports of this SSH connection; empty if unknown.
-  type: str
-  returned: success, without O(confirm)
-  sample: 10.10.0.5 50412 10.10.1.2 22
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 import os
 import shutil

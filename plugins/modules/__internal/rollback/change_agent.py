@@ -7,19 +7,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: change_agent
-short_description: Save, watch or restore a host during a change (building block)
-version_added: 0.5.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Save, watch or restore a host during a change
+author: The k8n maintainers (@k8n)
 description:
   - The action C(change_step) builds the request and validates the result. This module must run as root.
 extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
-  - k8n.cluster.building_block
-attributes:
-  check_mode:
-    support: none
 options:
   change:
     description: The name of the directory with the copies.
@@ -40,26 +33,7 @@ options:
     default: /etc/containerd
 """
 
-EXAMPLES = r"""
-- name: List the files that a change has rewritten
-  k8n.cluster.__internal.rollback.change_agent:
-    change: 20260101T120000Z
-    step: difference
-  become: true
-"""
-
-RETURN = r"""
-found:
-  description: The output of the step, V(null) after an error. Its format is private.
-  returned: always
-  type: dict
-  sample: {}
-error:
-  description: Why the step failed, otherwise V(null).
-  returned: always
-  type: str
-  sample: the copy of /etc/etcd.env is damaged
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import CONFIGURED

@@ -7,30 +7,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeadm_health_check
-short_description: Find out whether kubeadm's health check was only late (building block)
-version_added: 0.4.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Find out whether kubeadm's health check was only late
+author: The k8n maintainers (@k8n)
 description:
   - Waits up to 90 seconds for the Job that C(kubeadm upgrade apply) has just created. It needs C(become).
 extends_documentation_fragment:
-  - k8n.cluster.attributes.host
   - k8n.cluster.places.login
-  - k8n.cluster.building_block
 """
 
-EXAMPLES = r"""
-- name: Find out whether kubeadm's health check was only late
-  k8n.cluster.kubeadm_health_check:
-  become: true
-"""
-
-RETURN = r"""
-late:
-  description: Whether the Job has completed, but after kubeadm stopped waiting for it.
-  returned: success
-  type: bool
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
@@ -42,9 +27,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubernetes im
 def main() -> None:
     """Report whether the health check Job of `kubeadm upgrade apply` completed after kubeadm stopped waiting."""
     module = AnsibleModule(argument_spec={**LOGIN}, supports_check_mode=True)
-    places = Places(
-        f"{module.params['bin_dir']}/kubectl", f"{module.params['kube_config_dir']}/admin.conf"
-    )
+    places = Places.of(module.params)
     late = was_late(lambda path, keep: ask_pages(places.get(10.0), path, keep, 10.0)["items"])
     module.exit_json(changed=False, late=late)
 

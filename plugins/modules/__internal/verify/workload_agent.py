@@ -7,21 +7,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: workload_agent
-short_description: Run a workload test step on a host (building block)
-version_added: 0.2.0
-author:
-  - The k8n maintainers (@k8n)
+short_description: Run a workload test step on a host
+author: The k8n maintainers (@k8n)
 description:
-  - Internal to C(k8n.cluster.workload_test), which builds the request and validates the result. Do not call it
+  - Internal to C(workload_test), which builds the request and validates the result. Do not call it
     directly.
   - Must run as root.
 extends_documentation_fragment:
-  - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
-  - k8n.cluster.building_block
-attributes:
-  check_mode:
-    support: none
 options:
   step:
     description: The step to run.
@@ -34,27 +27,7 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Delete the workload of a test
-  k8n.cluster.workload_agent:
-    step: delete
-    request:
-      namespaces: [k8n-verify-0123456789]
-  become: true
-"""
-
-RETURN = r"""
-found:
-  description: The output of the step, V(null) after an error. Its format is private.
-  returned: always
-  type: dict
-  sample: {}
-error:
-  description: Why the step could not run, otherwise V(null).
-  returned: always
-  type: str
-  sample: the test pod no longer runs on this host
-"""
+EXAMPLES = "\n# Only the collection calls this module.\n"
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN

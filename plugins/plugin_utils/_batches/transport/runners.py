@@ -134,7 +134,7 @@ def jobs(folder: Path, here: Path, shared_facts: bool = False) -> list[Job]:
             f"The batches of {folder} run {playbook}, whose merge needs the facts of all hosts, "
             "but the runners share no fact cache. "
             "Set fact_caching and fact_caching_connection to a Redis server or a directory that all runners share "
-            f"(docs/automation.md), or run the batches locally: {folder / SCRIPT}"
+            f"(docs/large-sites.md), or run the batches locally: {folder / SCRIPT}"
         )
     found = [
         Job(number, playbook, tuple(_relative(word, here) for word in words if word != playbook))

@@ -12,10 +12,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
-from difflib import get_close_matches
 from typing import Any
 
 from ..._kubespray.assertions.verdict import FAILS, NO_FACTS, UNKNOWN
+from ..._text.words import nearest
 from ..assertions import asserted
 from ..model import ASSERTION
 from .waivers import BY_INVENTORY, Waiver
@@ -98,9 +98,9 @@ def unknown_ids(gates: Sequence[Gate], waivers: Iterable[Waiver], version: str) 
                 "ignore_assert_errors, so it cannot be waived; fix its cause."
             )
             continue
-        near = get_close_matches(waiver.name, sorted(ids | ours), n=1, cutoff=0.6)
+        near = nearest(waiver.name, ids | ours)
         hint = (
-            f"did you mean {near[0]}?"
+            f"did you mean {' or '.join(near)}?"
             if near
             else f"its checks are: {', '.join(sorted(map(name, gates)))}."
         )

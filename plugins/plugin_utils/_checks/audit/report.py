@@ -66,9 +66,6 @@ def _gate(gate: Gate, flow: Flow, findings: Findings) -> dict[str, Any]:
                 "hosts": hosts,
                 "expression": verdict.expression,
                 "variables": dict(verdict.values),
-                # "values" is a deprecated alias of "variables". It is not tagged as deprecated, because the tag would
-                # trigger a warning whenever this result is passed to the kubespray_decision action.
-                "values": dict(verdict.values),
                 "message": verdict.message,
             }
             for verdict, hosts in failures.items()

@@ -10,20 +10,18 @@
 from __future__ import annotations
 
 import datetime
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible import template
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
 from ..._ansible import without_facts
-from ..assertions import renamed
+from ..._kubespray import collection
+from ..assertions import current
 from . import waivers as _waivers
-
-display = Display()
 
 
 def read(
@@ -41,10 +39,27 @@ def read(
             f"{_waivers.VARIABLE}: cannot render the template: {' '.join(str(exc).split())}"
         ]
     source = _waivers.source(load_extra_vars(loader))
-    waivers, mistakes = _waivers.parse(value, source, datetime.date.today())
-    for text in renamed(_waivers.VARIABLE, (waiver.name for waiver in waivers)):
-        display.warning(text)
-    return waivers, mistakes
+    return _waivers.parse(value, source, datetime.date.today())
+
+
+def unknown(waivers: Sequence[_waivers.Waiver]) -> list[str]:
+    """Return an error for each waiver that names neither a check nor an assertion of the installed Kubespray."""
+    if not waivers or not (root := collection.find()):
+        return []
+    # Imported late, because only waivers need them.
+    from ..._kubespray.assertions import catalog
+    from ..registry import REGISTRY
+    from .decide import unknown_ids
+
+    if not (others := [each for each in waivers if each.check not in REGISTRY]):
+        return []
+    try:
+        version, gates = collection.read(root).version, catalog.read(root).gates.values()
+    except collection.KubesprayError:
+        # Other checks report an unusable Kubespray.
+        return []
+    described = [{"id": each.id, "alias": current(each.id), "fixed": each.fixed} for each in gates]
+    return unknown_ids(described, others, version)
 
 
 Reader = Callable[[str], object]

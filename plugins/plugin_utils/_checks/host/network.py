@@ -25,7 +25,6 @@ CHECKS: tuple[Check, ...] = (
         "block",
         Stage.NAMES,
         kubespray=("stop_if_ip_var_does_not_match_local_ips",),
-        formerly=("ip_not_local",),
     ),
     Check(
         "default_route_missing", "there is a default route", "warn", Stage.NETWORK, escalates=True

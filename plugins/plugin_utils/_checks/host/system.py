@@ -27,7 +27,6 @@ CHECKS = (
         "block",
         Stage.SYSTEM,
         kubespray=("stop_if_the_os_does_not_support",),
-        formerly=("os",),
     ),
     Check("os_release_unlisted", "Kubespray lists the OS release", "warn", Stage.SYSTEM),
     Check(
@@ -45,7 +44,6 @@ CHECKS = (
             "stop_if_kernel_version_is_too_low_for_cilium",
             "stop_if_kernel_version_is_too_low_for_nftables",
         ),
-        formerly=("cilium_kernel", "nftables_kernel"),
     ),
     Check(
         "systemd_missing",
@@ -53,7 +51,6 @@ CHECKS = (
         "block",
         Stage.SYSTEM,
         kubespray=("stop_if_non_systemd_os_type",),
-        formerly=("systemd",),
     ),
     Check("host_not_ready", "the host is not booting or shutting down", "warn", Stage.REACH),
     Check("cgroup_v1", "the kubelet supports the host's cgroup version", "block", Stage.SYSTEM),
@@ -66,7 +63,6 @@ CHECKS = (
             "stop_if_memory_is_too_small_for_control_plane_nodes",
             "stop_if_memory_is_too_small_for_nodes",
         ),
-        formerly=("control_plane_memory", "node_memory"),
     ),
     Check("cpu_low", "there are enough CPUs for the host's roles", "block", Stage.SYSTEM),
     Check("swap_on", "swap is off, or can be switched off", "block", Stage.SOFTWARE),

@@ -43,7 +43,6 @@ CHECKS: tuple[Check, ...] = (
         Stage.INVENTORY,
         INVENTORY,
         kubespray=("download_file_check_if_requested_kubernetes_are_supported",),
-        formerly=("kube_version_known",),
     ),
     end_of_life.CHECK,
     Check(

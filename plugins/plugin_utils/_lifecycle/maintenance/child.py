@@ -9,21 +9,19 @@
 
 from __future__ import annotations
 
-import json
-import tempfile
 from collections.abc import Callable, Mapping, Sequence
-from pathlib import Path
 from typing import Any
 
-from ansible import constants as C
+from ..rollback import child
+
+_KIND = "results"
 
 
 def run(call: Callable[[Sequence[str]], int], step: Mapping[str, Any]) -> dict[str, Any] | None:
     """Run maintain_hosts.yml for one step. Return its results, or None if the run fails."""
-    with tempfile.TemporaryDirectory(dir=C.DEFAULT_LOCAL_TMP) as name:
-        given, report = Path(name, "step.json"), Path(name, "report.json")
-        variables = {"_k8n_maintain": {**step, "report_to": str(report)}}
-        given.write_text(json.dumps(variables), encoding="utf-8")
-        if call(["k8n.cluster.maintain_hosts", "-e", f"@{given}"]) or not report.exists():
-            return None
-        return dict(json.loads(report.read_bytes()))
+    result = child.run(call, ["k8n.cluster.__internal.maintain_hosts"], step, "_k8n_maintain")
+    return None if result.code else result.of(_KIND).get("")
+
+
+def report(directory: str, results: Mapping[str, Any]) -> None:
+    child.report(directory, _KIND, "", results)

@@ -169,7 +169,7 @@ class Reinstallation(NamedTuple):
             "members": self.survivors,
             "heads": self.servers,
         }
-        yield ["k8n.cluster.etcd_restore", *extra_vars(k8n_restore=given)]
+        yield ["k8n.cluster.__internal.etcd_restore", *extra_vars(_k8n_restore=given)]
         yield on_hosts(**members)
 
     def install(self, *arguments: str) -> Iterator[Command]:

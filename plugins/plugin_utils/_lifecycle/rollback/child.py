@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Run the playbooks of a change that can be rolled back: pass each a request, and collect its reports."""
+"""Pass a request to a child run, and collect its reports."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ from ..._files import private_file
 
 # The name of the extra variable that holds the request: a mapping whose keys select the plays to run and their hosts.
 REQUEST = "_k8n_change"
-BEGIN, GUARDED, ROLLBACK = (
-    f"k8n.cluster.__internal.{name}" for name in ("begin_change", "guarded", "rollback")
-)
+BEGIN = "k8n.cluster.__internal.begin_change"
+GUARDED = "k8n.cluster.__internal.guarded"
+ROLLBACK = "k8n.cluster.__internal.rollback"
 
 
 class Result(NamedTuple):
@@ -41,18 +41,23 @@ class Result(NamedTuple):
 
 
 def run(
-    call: Callable[[Sequence[str]], int], command: Sequence[str], request: Mapping[str, Any]
+    call: Callable[[Sequence[str]], int],
+    command: Sequence[str],
+    request: Mapping[str, Any],
+    variable: str = REQUEST,
 ) -> Result:
     with tempfile.TemporaryDirectory(dir=C.DEFAULT_LOCAL_TMP, ignore_cleanup_errors=True) as name:
         given = Path(name, "request")
-        given.write_text(json.dumps({REQUEST: {**request, "reports": name}}), encoding="utf-8")
+        given.write_text(json.dumps({variable: {**request, "reports": name}}), encoding="utf-8")
         code = call([*command, "-e", f"@{given}"])
         return Result(code, read(name))
 
 
 def report(directory: str, kind: str, host: str, found: object) -> None:
     name = hashlib.sha256(f"{kind} {host}".encode()).hexdigest()
-    private_file.write(Path(directory, f"{name}.json"), json.dumps([kind, host, found]))
+    private_file.write(
+        Path(directory, f"{name}.json"), json.dumps([kind, host, found], default=str)
+    )
 
 
 def read(directory: str) -> dict[str, dict[str, Any]]:

@@ -22,7 +22,7 @@ from ..maintenance import child
 from ..playbooks import Command, extra_vars
 from ..upgrades.node_roll import NodeRoll
 
-_UNCORDON = "k8n.cluster.uncordon"
+_UNCORDON = "k8n.cluster.__internal.uncordon"
 _RETRIES = 2
 
 

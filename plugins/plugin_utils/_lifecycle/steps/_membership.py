@@ -62,7 +62,7 @@ class MembershipStep(Step):
         yield from step_runs.before_kubespray(self)
         # Run Kubespray rather than deploy, whose verify would fail until the API servers have the new members.
         yield [KUBESPRAY, *extra_vars(**self.variables), *step_runs.skipped(self)]
-        yield ["k8n.cluster.etcd_servers"]
+        yield ["k8n.cluster.__internal.etcd_servers"]
         yield from step_runs.after_kubespray(self)
         # Use adopt rather than verify, because deployed.json still lists the previous etcd members.
         yield from step_runs.check(self, context, playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN))

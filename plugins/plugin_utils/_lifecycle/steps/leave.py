@@ -48,4 +48,4 @@ class Leave(MembershipStep):
     def commands(self, context: RunContext) -> Iterator[Command]:
         yield from self._prepare(context)
         leave = {**self.variables, "through": self.through}
-        yield ["k8n.cluster.etcd_leave", *extra_vars(k8n_leave=leave)]
+        yield ["k8n.cluster.__internal.etcd_leave", *extra_vars(_k8n_leave=leave)]

@@ -67,7 +67,7 @@ class UpgradeEtcd(Upgrading):
         yield from (
             self._kept_snapshot(),
             *(() if self._preflight_has_facts else self._facts()),
-            ["k8n.cluster.etcd_v2_off", *limit(*self.hosts)],
+            ["k8n.cluster.__internal.etcd_v2_off", *limit(*self.hosts)],
         )
         # Skip the etcd certificates and the container runtime, which the following Upgrade step handles.
         skipped = ["--skip-tags", "container-engine,etcd-secrets"] if self.roll else []

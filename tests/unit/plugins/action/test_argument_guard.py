@@ -102,7 +102,11 @@ def guard(folder: Path, kubelet: Path, installed: bool, *arguments: str, **more:
         **more,
     }
     (folder / "hosts.yml").write_text(yaml.safe_dump({"kube_node": {"hosts": {"n1": variables}}}))
-    play = {"hosts": "all", "gather_facts": False, "tasks": [{"k8n.cluster.argument_guard": None}]}
+    play = {
+        "hosts": "all",
+        "gather_facts": False,
+        "tasks": [{"k8n.cluster.__internal.guards.argument_guard": None}],
+    }
     (folder / "site.yml").write_text(yaml.safe_dump([play]))
     return isolated_ansible.ansible(folder, "playbook", "-i", "hosts.yml", "site.yml", *arguments)
 

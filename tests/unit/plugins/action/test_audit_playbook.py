@@ -143,8 +143,8 @@ def test_host_facts_cannot_turn_plan_into_apply(hostile: Site, playbook: str, sa
 def test_host_facts_cannot_change_the_inventory_directory(hostile: Site) -> None:
     """This matters because a reset writes a snapshot with all secrets there, and deletes state files there."""
     tasks = [
-        {"k8n.cluster.inventory_check": {}, "register": "checked"},
-        {"k8n.cluster.cluster_reset": {}},
+        {"k8n.cluster.__internal.preflight.inventory_check": {}, "register": "checked"},
+        {"k8n.cluster.__internal.guards.cluster_reset": {}},
         {"debug": {"msg": "In {{ checked.directory }}, not {{ inventory_dir }}."}},
     ]
     hostile.write("where.yml", yaml.safe_dump([{"hosts": "a", "gather_facts": False, "tasks": tasks}]))  # fmt: skip
@@ -248,9 +248,9 @@ def test_k8n_playbook_is_refused_in_group_vars_and_accepted_as_an_extra_variable
         "before it reads the inventory. Remove it from the inventory, group_vars and the vars of import_playbook."
     )
     site.write("group_vars/all.yml", "k8n_playbook: reset\n")
-    code, said = site.play("k8n.cluster.check_kubespray")
+    code, said = site.play("k8n.cluster.__internal.check_kubespray")
     assert (code, said_then in said) == (2, True), said
-    code, said = site.play("k8n.cluster.check_kubespray", "-e", "k8n_playbook=reset")
+    code, said = site.play("k8n.cluster.__internal.check_kubespray", "-e", "k8n_playbook=reset")
     assert (code, said_then in said) == (0, False), said
 
 
@@ -316,17 +316,13 @@ def test_check_set_to_warn_in_k8n_checks_waives_the_matching_kubespray_assertion
     assert code == 0, said
 
 
-def test_waiver_by_a_deprecated_check_name_works_and_refers_to_the_preflight_finding(
+def test_waiver_refers_to_the_preflight_finding(
     low_memory: Site,
 ) -> None:
     told = '{"__k8n_preflight": {"problems": [{"host": "c", "id": "memory_low"}]}}'
     code, said = low_memory.play(
-        "k8n.cluster.audit", "-e", "k8n_waivers=node_memory,even_etcd", "-e", told
+        "k8n.cluster.audit", "-e", "k8n_waivers=memory_low,even_etcd", "-e", told
     )
-    assert (
-        "[WARNING]: k8n_waivers: node_memory is deprecated, and will be removed in version 1.0.0. The check is "
-        "called memory_low now; use that name."
-    ) in said
     assert (
         "WAIVED memory_low: Stop if memory is too small for nodes on c: see the preflight finding above"
         in said
@@ -381,3 +377,9 @@ def test_audit_run_in_batches_gives_the_same_result_as_a_single_run(site: Site) 
         "No persistent fact cache is set, so this run cannot read the facts that the batches gathered. Prefix the "
         "command with: env ANSIBLE_CACHE_PLUGIN=jsonfile ANSIBLE_CACHE_PLUGIN_CONNECTION="
     ) in said
+
+
+def test_unknown_id_in_a_waiver_is_refused_before_any_host_is_read(low_memory: Site) -> None:
+    code, said = low_memory.play("k8n.cluster.audit", "-e", "k8n_waivers=node_memory")
+    assert "memory_low" in said.partition("has no check 'node_memory'; did you mean")[2].split()
+    assert code == 2 and "Gather" not in said

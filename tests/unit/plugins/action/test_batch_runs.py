@@ -14,8 +14,6 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.plugins.action.__internal.batches import batch_runs
-from ansible_collections.k8n.cluster.plugins.modules.__internal.batches import batch_runs as docs
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 from ansible_collections.k8n.cluster.tests.unit.plugins.action.test_batches_playbooks import (
     HOSTS,
@@ -109,10 +107,3 @@ def test_run_batches_reports_all_input_errors_together(folder: Path) -> None:
         f"- {folder}/batches/batches.json cannot be read: No such file or directory. "
     ) in output
     assert "Read the batch reports" not in output
-
-
-def test_documented_options_match_the_action_spec() -> None:
-    options = yaml.safe_load(docs.DOCUMENTATION)["options"]
-    for each in options.values():
-        del each["description"]
-    assert options == batch_runs.ActionModule.spec

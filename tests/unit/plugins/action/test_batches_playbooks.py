@@ -18,20 +18,8 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.plugins.action.__internal.batches import (
-    batch_answers,
-    batch_reports,
-    batches,
-)
-from ansible_collections.k8n.cluster.plugins.modules.__internal.batches import (
-    batch_answers as answers_docs,
-)
-from ansible_collections.k8n.cluster.plugins.modules.__internal.batches import (
-    batch_reports as reports_docs,
-)
-from ansible_collections.k8n.cluster.plugins.modules.__internal.batches import (
-    batches as batches_docs,
-)
+from ansible_collections.k8n.cluster.plugins.action import batches
+from ansible_collections.k8n.cluster.plugins.modules import batches as docs
 from ansible_collections.k8n.cluster.plugins.plugin_utils._batches import batches as _files
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels, model, registry
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
@@ -217,17 +205,11 @@ def test_batches_directory_is_not_parsed_as_inventory(
     assert "gone" not in done.stdout
 
 
-@pytest.mark.parametrize(
-    ("action", "docs"),
-    [(batches, batches_docs), (batch_answers, answers_docs), (batch_reports, reports_docs)],
-)
-def test_documented_options_match_the_argument_spec_of_the_action_plugin(
-    action: Any, docs: Any
-) -> None:
+def test_documented_options_match_the_argument_spec_of_the_action_plugin() -> None:
     options = yaml.safe_load(docs.DOCUMENTATION)["options"]
     for each in options.values():
         del each["description"]
-    assert options == action.ActionModule.spec
+    assert options == batches.ActionModule.spec
 
 
 def test_default_batch_size_grows_for_a_large_inventory(folder: Path) -> None:

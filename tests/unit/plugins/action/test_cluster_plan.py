@@ -39,15 +39,24 @@ def play(apply: bool, **given: object) -> str:
         **given,
     }
     path = "hostvars.localhost.plan.path if hostvars.localhost.plan.go else ''"
-    steps = f"{{{{ lookup('k8n.cluster.cluster_steps', {path}) }}}}"
+    steps = {
+        "k8n.cluster.__internal.changes.cluster_apply": {"path": f"{{{{ {path} }}}}"},
+        "run_once": True,
+    }
     return yaml.safe_dump(
         [
             {
                 "hosts": "all:localhost",
                 "gather_facts": False,
-                "tasks": [{"k8n.cluster.cluster_plan": task, "run_once": True, "register": "plan"}],
+                "tasks": [
+                    {
+                        "k8n.cluster.__internal.changes.cluster_plan": task,
+                        "run_once": True,
+                        "register": "plan",
+                    }
+                ],
             },
-            {"hosts": steps, "gather_facts": False, "tasks": []},
+            {"hosts": "all:localhost", "gather_facts": False, "tasks": [steps]},
         ]
     )
 
@@ -128,7 +137,7 @@ def test_apply_runs_only_a_saved_plan_that_is_up_to_date(directory: Path) -> Non
 
     # The new host is unreachable, so the step's first playbook fails.
     applied = run(directory, "apply.yml")
-    assert applied.returncode not in (0, 2), applied.stdout
+    assert applied.returncode == 2, applied.stdout
     assert f"STEP 1 of 1: Add the worker {NEW}" in applied.stdout
     assert (
         f"STOPPED in step 1 of 1 (Add the worker {NEW}), at k8n.cluster.prepare." in applied.stdout

@@ -21,7 +21,7 @@ PLAYBOOK = """\
 - hosts: all
   gather_facts: false
   tasks:
-    - k8n.cluster.cluster_record:
+    - k8n.cluster.__internal.verify.cluster_record:
       run_once: true
 """
 # An inventory whose first zone (10.0.1.x) has only two hosts, so the third etcd member must come from another zone.

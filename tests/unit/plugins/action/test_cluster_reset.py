@@ -17,7 +17,7 @@ PLAY = [
     {
         "hosts": "all",
         "gather_facts": False,
-        "tasks": [{"k8n.cluster.cluster_reset": {}, "run_once": True}],
+        "tasks": [{"k8n.cluster.__internal.guards.cluster_reset": {}, "run_once": True}],
     }
 ]
 

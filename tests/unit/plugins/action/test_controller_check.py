@@ -15,8 +15,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
-from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import controller_check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.listed import OF_CONTROLLER
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
@@ -24,7 +22,7 @@ PLAYBOOK = """\
 - hosts: all
   gather_facts: false
   tasks:
-    - k8n.cluster.controller_check: {probes: "{{ probes | default({}) }}"}
+    - k8n.cluster.__internal.preflight.controller_check: {probes: "{{ probes | default({}) }}"}
       run_once: true
       register: checked
     - debug: {var: checked}
@@ -125,16 +123,6 @@ def test_every_control_node_check_is_listed_as_passed_or_with_a_reason_for_not_r
     assert {each.id for each in OF_CONTROLLER} - set(ids) <= left
     assert len(ids) == len(set(ids))
     assert {"forks_low", "config_key_unknown", "localhost_in_inventory"} < set(checked["passed"])
-
-
-def test_return_values_are_documented(check: Callable[..., dict[str, Any]]) -> None:
-    checked = check(CONTROL_PATH)
-    documented = yaml.safe_load(controller_check.RETURN)
-    assert set(documented) == set(checked) - {"changed", "failed"}
-    for name in ("python", "config", "machine", "settings"):
-        assert set(documented[name]["contains"]) == set(checked[name])
-    place = documented["config"]["contains"]["places"]["contains"]
-    assert set(place) == set(checked["config"]["places"][0])
 
 
 def test_settings_have_the_value_and_origin_that_ansible_resolved(

@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.templates imp
 from ansible_collections.k8n.cluster.tests.e2e._fixes import printed
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
-ACTION = "k8n.cluster.fail_with_fix"
+ACTION = "k8n.cluster.__internal.guards.fail_with_fix"
 VARIABLES = {
     "inventory_hostname": "n1",
     "__k8n_kubeadm": {},

@@ -69,13 +69,13 @@ PLAY = """
   gather_facts: false
   connection: local
   tasks:
-    - k8n.cluster.kubespray_assertions:
+    - k8n.cluster.__internal.kubespray.kubespray_assertions:
       register: plan
       run_once: true
-    - k8n.cluster.kubespray_commands:
+    - k8n.cluster.__internal.kubespray.kubespray_commands:
         requests: "{{ plan.requests[inventory_hostname] }}"
       register: commands
-    - k8n.cluster.kubespray_assertions:
+    - k8n.cluster.__internal.kubespray.kubespray_assertions:
         measured: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'commands'))) }}"
       register: audit
       run_once: true
@@ -139,7 +139,6 @@ def test_run_once_assertion_is_reported_once_with_values_and_message(
             "hosts": ["a"],
             "expression": "groups.members | length > least",
             "variables": {"least": "2"},
-            "values": {"least": "2"},
             "message": "only 1",
         }
     ]
@@ -156,7 +155,6 @@ def test_assertion_is_evaluated_separately_with_the_variables_of_each_host(
                 "hosts": ["a"],
                 "expression": "memory > limit",
                 "variables": {"memory": "50", "limit": "100"},
-                "values": {"memory": "50", "limit": "100"},
                 "message": "Assertion failed",
             }
         ],

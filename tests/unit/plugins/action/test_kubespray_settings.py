@@ -91,10 +91,10 @@ PLAY = """
 - hosts: c:a:b
   gather_facts: false
   tasks:
-    - k8n.cluster.kubespray_settings:
+    - k8n.cluster.__internal.kubespray.kubespray_settings:
       register: settings
       run_once: true
-    - k8n.cluster.between_check:
+    - k8n.cluster.__internal.preflight.between_check:
         probes:
           a:
             host:

@@ -21,8 +21,10 @@ from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 BODY = b"kubelet"
 CHECKSUM = f"sha256:{hashlib.sha256(BODY).hexdigest()}"
-REPORT = yaml.safe_load((isolated_ansible.CHECKOUT / "playbooks/tasks/report.yml").read_text())
-(TASK,) = [task for task in REPORT if "k8n.cluster.mirror_check" in task]
+REPORT = yaml.safe_load(
+    (isolated_ansible.CHECKOUT / "playbooks/__internal/tasks/report.yml").read_text()
+)
+(TASK,) = [task for task in REPORT if "k8n.cluster.__internal.preflight.mirror_check" in task]
 
 
 class Mirror(http.server.ThreadingHTTPServer):

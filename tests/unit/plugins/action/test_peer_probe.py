@@ -14,13 +14,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
-from ansible_collections.k8n.cluster.plugins.action.__internal.preflight import peer_probe
-from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import (
-    peer_probe as documented,
-)
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import report
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
+from ansible_collections.k8n.cluster.tests.unit.plugin_files import fqcn
 
 # A fake ssh that logs its arguments and runs the last one locally, as sshd would on the host.
 SSH = '#!/bin/sh\necho "$@" >> {log}\nfor last; do :; done\nexec /bin/sh -c "$last"\n'
@@ -53,7 +48,7 @@ def probe(tmp_path: Path) -> Callable[..., dict[str, Any]]:
             json.dumps({"all": {"hosts": hosts, "children": GROUPS}})
         )
         tasks = [
-            {"k8n.cluster.peer_probe": arguments, "register": "found", "run_once": True, "ignore_errors": True},
+            {fqcn("peer_probe"): arguments, "register": "found", "run_once": True, "ignore_errors": True},
             {"ansible.builtin.copy": {"content": "{{ found }}", "dest": f"{tmp_path}/found.json"},
              "delegate_to": "localhost", "run_once": True, "vars": {"ansible_connection": "local"}},
         ]  # fmt: skip
@@ -129,22 +124,7 @@ def test_all_invalid_options_are_reported_together(probe: Callable[..., dict[str
 
     assert found["failed"] is True
     assert found["msg"] == (
-        "k8n.cluster.peer_probe: probes contains nobody, which is not in the inventory; neighbours is 0; it must "
+        "peer_probe: probes contains nobody, which is not in the inventory; neighbours is 0; it must "
         "be a number above 0; timeout is -2.0; it must be a number above 0; settings.ports[0].port is 0; it must be "
         "a number from 1 to 65535; thresholds.clock_offset_seconds is -1; it must be a number above 0."
     )
-
-
-def test_documented_options_and_thresholds_match_the_code() -> None:
-    options = yaml.safe_load(documented.DOCUMENTATION)["options"]
-    spec = peer_probe.ActionModule.spec
-
-    assert {
-        name: {key: option[key] for key in ("type", "required", "default") if key in option}
-        for name, option in options.items()
-    } == spec
-    for name, value in report.THRESHOLDS.items():
-        assert any(
-            f"V({name})" in text and f"V({value:g})" in text
-            for text in options["thresholds"]["description"]
-        )

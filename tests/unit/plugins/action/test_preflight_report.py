@@ -15,30 +15,16 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.plugins.action.__internal.kubespray import kubespray_decision
-from ansible_collections.k8n.cluster.plugins.action.__internal.preflight import (
-    preflight_report,
-    preflight_settings,
-)
-from ansible_collections.k8n.cluster.plugins.modules.__internal.kubespray import (
-    kubespray_decision as decision_docs,
-)
-from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import (
-    preflight_report as report_docs,
-)
-from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import (
-    preflight_settings as settings_docs,
-)
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
 
 PLAYBOOK = """\
 - hosts: k8s_cluster
   gather_facts: false
   tasks:
-    - k8n.cluster.preflight_settings: {hosts: "{{ ansible_play_hosts }}"}
+    - k8n.cluster.__internal.preflight.preflight_settings: {hosts: "{{ ansible_play_hosts }}"}
       run_once: true
       register: wanted
-    - k8n.cluster.preflight_report:
+    - k8n.cluster.__internal.preflight.preflight_report:
         probes: "{{ dict(ansible_play_hosts | product([{'problems': [], 'passed': ['swap_on', 'sudo_slow']}])) }}"
         checks: "{{ wanted.run.levels }}"
         host_checks: "{{ wanted.levels }}"
@@ -161,16 +147,12 @@ def test_k8n_checks_can_set_a_different_severity_per_inventory_group(
     ]  # fmt: skip
 
 
-def test_waiver_lowers_a_check_to_a_warning_and_a_deprecated_check_name_still_works(
-    play: Play, tmp_path: Path
-) -> None:
+def test_waiver_lowers_a_check_to_a_warning(play: Play, tmp_path: Path) -> None:
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars" / "all.yml").write_text(
-        "k8n_waivers: [{check: swap_on, until: 2999-12-31}, stop_if_new]\nk8n_checks: {os: warn}\n"
+        "k8n_waivers: [{check: swap_on, until: 2999-12-31}, stop_if_new]\nk8n_checks: {os_unsupported: warn}\n"
     )
     _code, output = play("-e", f"k8n_report_dir={tmp_path}")
-    text = " ".join(output.split())
-    assert "os is deprecated, and will be removed in version 1.0.0." in text
     written = json.loads((tmp_path / "preflight.json").read_text())
     assert written["levels"] == {"os_unsupported": "warn", "swap_on": "warn"}
     assert written["host_levels"] == []
@@ -213,30 +195,6 @@ def test_unwritable_report_directory_is_reported_without_failing(
     assert "To write the report elsewhere, add -e k8n_report_dir=DIRECTORY.\n" in output
 
 
-@pytest.mark.parametrize(
-    ("action", "docs"),
-    [
-        (preflight_report, report_docs),
-        (preflight_settings, settings_docs),
-        (kubespray_decision, decision_docs),
-    ],
-)
-def test_documented_options_match_the_action_spec(action: Any, docs: Any) -> None:
-    documented = yaml.safe_load(docs.DOCUMENTATION)["options"]
-    assert _shape(documented, "suboptions") == _shape(action.ActionModule.spec, "options")
-
-
-def _shape(options: dict[str, Any], nested: str) -> dict[str, Any]:
-    keys = ("type", "elements", "default", "required", "choices")
-    return {
-        name: {
-            **{key: option[key] for key in keys if key in option},
-            "nested": _shape(option[nested], nested) if nested in option else None,
-        }
-        for name, option in options.items()
-    }
-
-
 BY_NAME = """\
 - hosts: k8s_cluster
   gather_facts: false
@@ -246,7 +204,7 @@ BY_NAME = """\
     - ansible.builtin.set_fact:
         probe: {problems: [], passed: [swap_on]}
         compared: {hosts: {n1: {problems: [], passed: [twin], unknown: [], not_applicable: []}}}
-    - k8n.cluster.preflight_report:
+    - k8n.cluster.__internal.preflight.preflight_report:
         probes: probe
         between: [compared]
         controller: "{{ controller | default(omit) }}"
@@ -278,7 +236,6 @@ def test_report_option_that_names_an_undefined_variable_is_rejected(
     wanted = "it must be a dictionary, or the name of a registered variable that holds one"
     assert code == 2
     assert (
-        f"k8n.cluster.preflight_report: controller is 'nothing', {wanted}; settings is [1], {wanted}."
-        in output
+        f"preflight_report: controller is 'nothing', {wanted}; settings is [1], {wanted}." in output
     )
     assert not (tmp_path / "preflight.json").exists()

@@ -14,11 +14,11 @@ PLAY = """
 - hosts: a
   gather_facts: false
   tasks:
-    - k8n.cluster.deployed_check: {probes: {}}
+    - k8n.cluster.__internal.verify.deployed_check: {probes: {}}
       register: checked
     - debug: {msg: "{{ checked.cluster.problems }}"}
-    - k8n.cluster.host_drift: {probes: {}, installed: true, adopt: "{{ adopt }}"}
-    - k8n.cluster.cluster_record: {installed: true, adopt: "{{ adopt }}"}
+    - k8n.cluster.__internal.verify.host_drift: {probes: {}, installed: true, adopt: "{{ adopt }}"}
+    - k8n.cluster.__internal.verify.cluster_record: {installed: true, adopt: "{{ adopt }}"}
 """
 
 

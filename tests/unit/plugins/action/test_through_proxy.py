@@ -61,7 +61,10 @@ COMMAND = {
 def test_proxy_password_is_in_the_environment_but_not_in_command_lines_or_output(
     tmp_path: Path,
 ) -> None:
-    said = run(tmp_path, {"k8n.cluster.through_proxy": {**COMMAND, "proxy": "{{ proxy }}"}})
+    said = run(
+        tmp_path,
+        {"k8n.cluster.__internal.setup.through_proxy": {**COMMAND, "proxy": "{{ proxy }}"}},
+    )
     assert '"msg": "1 absent ' in said
     assert "s3cr" not in said
     assert "DEPRECATION" not in said
@@ -85,7 +88,9 @@ def test_https_proxy_of_the_environment_is_used_if_the_proxy_option_is_empty(
     tmp_path: Path,
 ) -> None:
     said = run(
-        tmp_path, {"k8n.cluster.through_proxy": {**COMMAND, "proxy": ""}}, https_proxy="http://p:1"
+        tmp_path,
+        {"k8n.cluster.__internal.setup.through_proxy": {**COMMAND, "proxy": ""}},
+        https_proxy="http://p:1",
     )
     assert '"msg": "0 absent http://p:1"' in said
 
@@ -105,7 +110,7 @@ def test_invalid_proxy_or_remote_connection_is_rejected(
     proxy: str, connection: str, wanted: str, tmp_path: Path
 ) -> None:
     task = {
-        "k8n.cluster.through_proxy": {**COMMAND, "proxy": proxy},
+        "k8n.cluster.__internal.setup.through_proxy": {**COMMAND, "proxy": proxy},
         "vars": {"ansible_connection": connection},
     }
     said = run(tmp_path, task)

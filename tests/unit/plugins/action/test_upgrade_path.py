@@ -9,11 +9,6 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-import yaml
-from ansible_collections.k8n.cluster.plugins.action.__internal.upgrade.upgrade_path import (
-    ActionModule,
-)
-from ansible_collections.k8n.cluster.plugins.modules.__internal.upgrade import upgrade_path
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.collection import (
     DEFAULT_VERSION,
 )
@@ -30,13 +25,6 @@ a
 [all:vars]
 ingress_nginx_enabled=true
 """
-
-
-def test_documented_options_match_the_action_spec() -> None:
-    options = yaml.safe_load(upgrade_path.DOCUMENTATION)["options"]
-    assert {name: (each["type"], each["default"]) for name, each in options.items()} == {
-        name: (each["type"], each["default"]) for name, each in ActionModule.spec.items()
-    }
 
 
 def run(folder: Path, *arguments: str) -> tuple[int, str]:

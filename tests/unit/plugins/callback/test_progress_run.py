@@ -22,7 +22,7 @@ SITE = """\
         var: mine
       vars: {mine: true}
     - name: What there is
-      k8n.cluster.cluster_summary:
+      k8n.cluster.__internal.verify.cluster_summary:
         host: n1
         nodes: [{name: n1, status: Ready, roles: [], version: v1.35.4, address: 10.1.1.2}]
     - name: The last task

@@ -259,7 +259,7 @@ def rebuild(request: Request) -> list[Phase]:
         _phase(
             "prepare",
             "Check and prepare the hosts",
-            [["k8n.cluster.preflight_before_prepare", *IN_RECOVERY], [PREPARE]],
+            [["k8n.cluster.__internal.preflight_before_prepare", *IN_RECOVERY], [PREPARE]],
         ),
         _phase("keys", "Install the CAs and keys", [own(begin=hosts, seed=hosts, empty=survivors)]),
         *middle,
@@ -280,5 +280,5 @@ def _data(request: Request, members: Sequence[str], restarted: Sequence[str]) ->
         "heads": restarted,
         "install_key": bool(request.without_encryption_key),
     }
-    command = ["k8n.cluster.etcd_restore", *extra_vars(k8n_restore=given)]
+    command = ["k8n.cluster.__internal.etcd_restore", *extra_vars(_k8n_restore=given)]
     return _phase("data", f"Restore etcd on {', '.join(members)}", [command])

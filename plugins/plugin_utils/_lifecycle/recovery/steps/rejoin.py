@@ -63,7 +63,7 @@ class Rejoin(Step):
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         return step_runs.own_playbook(
-            self, context, *extra_vars(k8n_rejoin={"members": self.hosts})
+            self, context, *extra_vars(_k8n_rejoin={"members": self.hosts})
         )
 
     def advice(self) -> str:

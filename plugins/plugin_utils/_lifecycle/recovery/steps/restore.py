@@ -76,7 +76,7 @@ class Restore(Step):
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         given = {**self.variables, "members": self.hosts, "heads": self.heads}
-        return step_runs.own_playbook(self, context, *extra_vars(k8n_restore=given))
+        return step_runs.own_playbook(self, context, *extra_vars(_k8n_restore=given))
 
     def advice(self) -> str:
         return (

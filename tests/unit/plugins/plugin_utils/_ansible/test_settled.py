@@ -17,11 +17,11 @@ PLAYBOOK = """\
 - hosts: all
   gather_facts: false
   tasks:
-    - {k8n.cluster.cluster_check: {probes: {}, left_out: [a, b]}, run_once: true}
-    - {k8n.cluster.deployed_check: {probes: {}}, run_once: true}
-    - {k8n.cluster.cluster_record: {adopt: true}, run_once: true}
+    - {k8n.cluster.__internal.verify.cluster_check: {probes: {}, left_out: [a, b]}, run_once: true}
+    - {k8n.cluster.__internal.verify.deployed_check: {probes: {}}, run_once: true}
+    - {k8n.cluster.__internal.verify.cluster_record: {adopt: true}, run_once: true}
     - {k8n.cluster.quorum: {}, run_once: true}
-    - {k8n.cluster.between_check: {probes: {}}, run_once: true}
+    - {k8n.cluster.__internal.preflight.between_check: {probes: {}}, run_once: true}
 """
 
 

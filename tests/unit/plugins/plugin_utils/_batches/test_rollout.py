@@ -206,7 +206,7 @@ def test_control_plane_and_etcd_hosts_are_never_delegated_to_runners(tmp_path):
     assert local[1:3] == ["--limit", "a,b"]
     assert proxy[1:] == ["--tags", "facts,kube-proxy", "--limit", "a"]
     assert (work.hosts, work.drains) == (["c"], True)
-    assert [*step.cleanup(work, tmp_path)] == [["k8n.cluster.uncordon"]]
+    assert [*step.cleanup(work, tmp_path)] == [["k8n.cluster.__internal.uncordon"]]
     assert not step.for_runners({**groups, "kube_node": ["b"]})
     assert not Add(("a",), "cluster").for_runners(groups)
 

@@ -105,7 +105,7 @@ def test_fact_cache_is_shared_with_runners_only_if_stored_outside_the_cluster_di
             False,
             "whose merge needs the facts of all hosts, but the runners share no fact cache. Set fact_caching and "
             "fact_caching_connection to a Redis server or a directory that all runners share "
-            "(docs/automation.md), or run",
+            "(docs/large-sites.md), or run",
         ),
     ],
 )

@@ -101,15 +101,21 @@ def test_k8n_checks_overrides_the_severity_of_findings_and_marks_disabled_checks
     assert (again.problems, again.passed) == (applied.problems, applied.passed)
 
 
-def test_k8n_checks_accepts_former_check_ids_and_kubespray_assertion_ids_as_aliases() -> None:
+def test_k8n_checks_accepts_kubespray_assertion_ids_as_aliases() -> None:
     assert levels.read(
-        {"node_memory": "warn", "stop_if_bad_hostname": "warn", "ip_not_local": False}, None
+        {
+            "stop_if_memory_is_too_small_for_nodes": "warn",
+            "stop_if_bad_hostname": "warn",
+            "ip_not_on_interface": False,
+        },
+        None,
     ).levels == {"memory_low": "warn", "hostname_invalid": "warn", "ip_not_on_interface": "off"}
-    assert levels.read({"node_memory": "warn", "memory_low": "warn"}, None).levels == {
-        "memory_low": "warn"
-    }
-    assert mistakes({"node_memory": "warn", "memory_low": "block"}) == [
-        "k8n_checks: node_memory and memory_low are the same check but have different levels; keep memory_low."
+    assert levels.read(
+        {"stop_if_memory_is_too_small_for_nodes": "warn", "memory_low": "warn"}, None
+    ).levels == {"memory_low": "warn"}
+    assert mistakes({"stop_if_memory_is_too_small_for_nodes": "warn", "memory_low": "block"}) == [
+        "k8n_checks: stop_if_memory_is_too_small_for_nodes and memory_low are the same check but have "
+        "different levels; keep memory_low."
     ]
 
 
@@ -128,3 +134,19 @@ def test_waiver_lowers_a_check_to_warn_and_conflicts_with_an_explicit_block_leve
     assert levels.with_waivers(overrides, ["zone_loss"])[1] == [
         "k8n_checks: zone_loss is set to block, but k8n_waivers waives it; keep one of the two."
     ]
+
+
+@pytest.mark.parametrize(
+    ("former", "current"),
+    [
+        ("os", "os_unsupported"),
+        ("hostname", "hostname_invalid"),
+        ("ip_not_local", "ip_not_on_interface"),
+        ("cilium_kernel", "kernel_old"),
+        ("control_plane_memory", "memory_low"),
+        ("fact_cache", "limit_without_fact_cache"),
+    ],
+)
+def test_unknown_id_is_answered_with_the_nearest_ids(former: str, current: str) -> None:
+    (mistake,) = mistakes({former: "warn"})
+    assert current in mistake.partition("did you mean")[2]

@@ -15,8 +15,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import declare
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.assertions import (
     asserted,
     current,
-    formerly,
-    renamed,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import explain
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
@@ -44,37 +42,20 @@ def test_every_check_is_declared_once() -> None:
     assert sorted(REGISTRY) == sorted(check.id for check in DECLARED)
 
 
-def test_check_ids_former_ids_and_kubespray_assertion_ids_never_collide() -> None:
+def test_check_ids_and_kubespray_assertion_ids_never_collide() -> None:
     assert repeated([name for check in DECLARED for name in check.kubespray]) == []
-    names = [*REGISTRY, *asserted(), *(name for check in DECLARED for name in check.formerly)]
+    names = [*REGISTRY, *asserted()]
     assert repeated(names) == []
 
 
-def test_alias_lookup_tables_match_the_assertion_ids_and_former_ids_that_checks_declare() -> None:
+def test_alias_lookup_tables_match_the_assertion_ids_that_checks_declare() -> None:
     assert {name: check.id for name, check in asserted().items()} == {
         name: check.id for check in DECLARED for name in check.kubespray
     }
-    assert {name: check.id for check in DECLARED for name in check.formerly} == formerly()
 
 
 def test_every_kubespray_assertion_with_an_explanation_belongs_to_a_registered_check() -> None:
     assert set(explain._WORDS) - set(asserted()) == set()
-
-
-def test_aliases_resolve_to_the_current_check_id() -> None:
-    assert current("node_memory") == "memory_low"
-    assert current("stop_if_memory_is_too_small_for_nodes") == "memory_low"
-    assert current("memory_low") == "memory_low"
-    assert current("stop_if_something_new") == "stop_if_something_new"
-
-
-def test_deprecated_check_id_causes_one_warning_that_names_its_replacement() -> None:
-    assert renamed("k8n_waivers", ["os", "swap_on", "os", "fact_cache"]) == [
-        "k8n_waivers: os is deprecated, and will be removed in version 1.0.0. The check is called "
-        "os_unsupported now; use that name.",
-        "k8n_waivers: fact_cache is deprecated, and will be removed in version 1.0.0. The check is called "
-        "limit_without_fact_cache now; use that name.",
-    ]
 
 
 def test_control_node_and_inventory_checks_are_ordered_before_host_checks() -> None:
@@ -100,3 +81,8 @@ def test_enabled_steps_of_the_prepare_role_map_to_the_ids_of_the_checks_that_the
         "sudo_timed_out",
         "python_missing",
     }
+
+
+def test_assertion_id_resolves_to_its_check() -> None:
+    assert current("stop_if_memory_is_too_small_for_nodes") == "memory_low"
+    assert current("stop_if_something_new") == "stop_if_something_new"

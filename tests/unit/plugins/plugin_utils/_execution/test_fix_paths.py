@@ -135,7 +135,7 @@ def test_report_and_known_cause_of_a_run_use_a_templated_bin_dir(tmp_path):
     problem = warn("node_cordoned", "Found.", "Fix it.", [on_host("kubectl uncordon w")])
     report = {"probes": {"a": {"problems": [problem]}}, "report": "verify", "dest": "reports"}
     tasks = [
-        {"k8n.cluster.preflight_report": report},
+        {"k8n.cluster.__internal.preflight.preflight_report": report},
         {
             "ansible.builtin.fail": {
                 "msg": "[preflight] Errors:\n[ERROR Port-10250]: Port 10250 is in use"

@@ -139,7 +139,12 @@ def test_killing_ansible_playbook_leaves_no_snapshot_keys_in_its_local_temp_dire
 ):
     local = tmp_path / "local"
     environment = isolated_ansible.environment(tmp_path, ANSIBLE_LOCAL_TEMP=str(local))
-    opened = {"k8n.cluster.snapshot_store": {"state": "opened", "name": str(take(tmp_path, 1)[0])}}
+    opened = {
+        "k8n.cluster.__internal.backup.snapshot_store": {
+            "state": "opened",
+            "name": str(take(tmp_path, 1)[0]),
+        }
+    }
     tasks = [opened, {"ansible.builtin.raw": f"touch {tmp_path}/waiting; sleep 100"}]
     (tmp_path / "site.yml").write_text(
         json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])

@@ -92,7 +92,11 @@ def test_certificates_of_an_accepted_worker_are_not_renewed():
 )
 def test_no_run_contacts_the_dead_worker(tmp_path, step, has_facts):
     runs = commands(replace(step, dead=(DEAD,)), [], tmp_path)
-    facts = ["k8n.cluster.restore_hosts", "-e", json.dumps({"k8n_rebuild": {"dead": [DEAD]}})]
+    facts = [
+        "k8n.cluster.__internal.restore_hosts",
+        "-e",
+        json.dumps({"_k8n_rebuild": {"dead": [DEAD]}}),
+    ]
     assert (facts in runs) == has_facts
     assert {run[run.index("--limit") + 1] for run in runs if run != facts} <= {ALIVE, "w", HEAD}
     assert runs[-1][0] == "k8n.cluster.verify" and json.dumps({"_k8n_dead": [DEAD]}) in runs[-1]

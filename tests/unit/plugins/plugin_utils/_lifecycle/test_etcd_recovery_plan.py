@@ -72,7 +72,11 @@ def test_single_member_that_lost_its_data_rejoins_etcd_after_a_snapshot(tmp_path
     assert step.title == f"Rejoin {ONE} to etcd"
     assert commands(step, [], tmp_path) == [
         ["k8n.cluster.snapshot", "--limit", HEAD],
-        ["k8n.cluster.etcd_rejoin", "-e", json.dumps({"k8n_rejoin": {"members": [ONE]}})],
+        [
+            "k8n.cluster.__internal.etcd_rejoin",
+            "-e",
+            json.dumps({"_k8n_rejoin": {"members": [ONE]}}),
+        ],
         VERIFY,
     ]
 
@@ -110,7 +114,7 @@ def test_etcd_is_rebuilt_from_the_last_member_with_data_rather_than_from_a_snaps
     )
     given = {"sources": [TWO], "snapshot": "", "members": ETCD, "heads": [HEAD]}
     assert commands(step, [], tmp_path) == [
-        ["k8n.cluster.etcd_restore", "-e", json.dumps({"k8n_restore": given})],
+        ["k8n.cluster.__internal.etcd_restore", "-e", json.dumps({"_k8n_restore": given})],
         VERIFY,
     ]
 

@@ -40,7 +40,7 @@ def test_another_host_becomes_first_control_plane_host_before_the_dead_one_is_re
     ]
     assert commands(made.steps[0], [], tmp_path) == [
         ["k8n.cluster.snapshot", "--limit", HEAD],
-        ["k8n.cluster.api_endpoint", "--limit", HEAD],
+        ["k8n.cluster.__internal.api_endpoint", "--limit", HEAD],
     ]
 
 

@@ -135,7 +135,7 @@ def test_replacing_an_etcd_member_removes_the_old_one_before_adding_the_new_one(
     assert list(text.lines(made, {})) == [
         "PLAN: 2 steps. Nothing was changed.",
         f"\n1. Take {TWO} out of etcd",
-        "   k8n.cluster.etcd_leave",
+        "   k8n.cluster.__internal.etcd_leave",
         "   An etcd snapshot is taken first. etcd then has 2 members: quorum is 2, and none may fail.",
         "   The etcd data on that host is deleted. The host keeps its other roles.",
         final,
@@ -163,10 +163,10 @@ def test_replacing_an_etcd_member_removes_the_old_one_before_adding_the_new_one(
         ["k8n.cluster.prepare"],
         ["k8n.cluster.preflight", "-e", f'{{"k8n_planned": {groups}}}'],
         ["k8n.cluster.snapshot", "--limit", HEAD],
-        ["k8n.cluster.etcd_leave", "-e", f'{{"k8n_leave": {leaves}}}'],
+        ["k8n.cluster.__internal.etcd_leave", "-e", f'{{"_k8n_leave": {leaves}}}'],
         ["k8n.cluster.snapshot", "--limit", HEAD],
         ["k8n.cluster.kubespray", "-e", '{"etcd_retries": 10}'],
-        ["k8n.cluster.etcd_servers"],
+        ["k8n.cluster.__internal.etcd_servers"],
         [
             "k8n.cluster.adopt",
             "-e",

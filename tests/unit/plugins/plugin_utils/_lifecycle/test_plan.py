@@ -415,7 +415,7 @@ def test_plan_steps_run_in_order_and_stop_at_the_first_failure(tmp_path: Path) -
     new = "node-10-107-32-98"
     assert ran == [
         ["k8n.cluster.prepare", "--limit", new],
-        ["k8n.cluster.preflight_with_facts"],
+        ["k8n.cluster.__internal.preflight_with_facts"],
         ["k8n.cluster.kubespray", "--limit", new, "-e", '{"k8n_playbook": "scale"}'],
         ["k8n.cluster.verify", "-e", '{"k8n_verify_after_step": true}'],
         FACTS,

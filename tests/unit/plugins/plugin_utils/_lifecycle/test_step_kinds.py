@@ -22,6 +22,9 @@ from recorded_cluster import HEAD, HOSTS, NEW, cluster, planned
 
 # Plans saved by a released version: each plan.json, with the title, steps.json key and commands of its steps.
 RELEASED = json.loads(Path(__file__).with_name("released_plans.json").read_text(encoding="utf-8"))
+MOVED = (
+    "activate|api_endpoint|etcd_leave|etcd_rejoin|etcd_restore|etcd_servers|etcd_v2_off|uncordon"
+)
 
 
 def reworded(title):
@@ -35,6 +38,8 @@ def reworded(title):
 
 def as_run_today(kind, runs):
     """Return the commands of a released plan with today's checks, which run in other playbooks."""
+    text = re.sub(rf"k8n\.cluster\.({MOVED})\b", r"k8n.cluster.__internal.\1", json.dumps(runs))
+    runs = json.loads(re.sub(r"\b(k8n_(leave|rejoin|restore))\b", r"_\1", text))
     if kind.startswith("Apply"):
         # The executor runs preflight when it saves the hosts, and they are prepared before the first wave.
         kept = [each for each in runs if each != ["k8n.cluster.preflight"]]
@@ -43,7 +48,7 @@ def as_run_today(kind, runs):
     if not kind.startswith("Add") or ["k8n.cluster.preflight"] not in runs:
         return runs
     at = runs.index(["k8n.cluster.preflight"])
-    return [*runs[:at], ["k8n.cluster.preflight_with_facts"], *runs[at + 2 :]]
+    return [*runs[:at], ["k8n.cluster.__internal.preflight_with_facts"], *runs[at + 2 :]]
 
 
 @dataclass(frozen=True)
@@ -75,7 +80,7 @@ def test_new_type_of_plan_step_works_with_only_a_class_and_a_registry_entry(monk
     assert (refused.steps, refused.refused) == ((), (("No spare node.", "Add one."),))
 
     made = planned(cluster([*HOSTS, NEW]))
-    assert f"2. Reboot {HEAD}\n   k8n.cluster.reboot\n   Its pods restart." in "\n".join(
+    assert f"2. Reboot {HEAD}\n   k8n.cluster.__internal.reboot\n   Its pods restart." in "\n".join(
         text.lines(made, {})
     )
     model.STATE.write(tmp_path, made.text())

@@ -179,11 +179,11 @@ def test_each_outdated_etcd_member_is_upgraded_in_a_separate_kubespray_run(tmp_p
     said["etcd"]["status"]["version"] = RELEASE.etcd
     now = planned(cluster(found={done: said}))
     assert now.remainder_of(model.read(planned().text())) == now
-    assert now.steps[0].first_run[0] == "k8n.cluster.preflight_with_facts"
+    assert now.steps[0].first_run[0] == "k8n.cluster.__internal.preflight_with_facts"
     snapshot, *runs = commands(now.steps[0], [], tmp_path)
     assert snapshot == SNAPSHOT
     assert [each[:3] for each in runs] == [
-        ["k8n.cluster.etcd_v2_off", "--limit", ",".join(old)],
+        ["k8n.cluster.__internal.etcd_v2_off", "--limit", ",".join(old)],
         *(["k8n.cluster.kubespray", "--limit", host] for host in old),
     ]
     assert runs[-1][-4:] == [
@@ -475,7 +475,10 @@ def test_nodes_are_uncordoned_after_a_failed_upgrade(tmp_path: Path) -> None:
         return 2 * (arguments[0] == fails)
 
     for fails, after in (
-        ("k8n.cluster.kubespray", ["k8n.cluster.maintain_hosts", "k8n.cluster.uncordon"]),
+        (
+            "k8n.cluster.kubespray",
+            ["k8n.cluster.__internal.maintain_hosts", "k8n.cluster.__internal.uncordon"],
+        ),
         ("k8n.cluster.snapshot", []),
     ):
         ran.clear()

@@ -15,6 +15,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import atte
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import upgrade_tags
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import child
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery.mid_upgrade import (
     Remaining,
 )
@@ -44,7 +45,7 @@ def executed(plan, folder, failures=0, **report):
     def call(words):
         if words[0].endswith("maintain_hosts"):
             step = json.loads(Path(words[2][1:]).read_text())["_k8n_maintain"]
-            Path(step["report_to"]).write_text(json.dumps(report))
+            child.report(step["reports"], report)
         elif words[0].endswith("uncordon"):
             uncordoned.extend(json.loads(words[2])["_k8n_uncordon"])
         elif '"upgrade_cluster"' in str(words) and "download,facts" not in str(words):

@@ -219,7 +219,7 @@ def messages(data, key=""):
 def test_no_role_or_playbook_has_a_command_in_a_message():
     """Ansible's default callback escapes a task's message, so a command in it cannot be pasted.
 
-    Use k8n.cluster.fail_with_fix instead.
+    Use k8n.cluster.__internal.guards.fail_with_fix instead.
     """
     found = [
         (path.name, message)

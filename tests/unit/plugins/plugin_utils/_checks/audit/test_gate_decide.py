@@ -292,9 +292,7 @@ SMALL = [
 ]
 
 
-@pytest.mark.parametrize(
-    "name", ["memory_low", "node_memory", "stop_if_memory_is_too_small_for_nodes"]
-)
+@pytest.mark.parametrize("name", ["memory_low", "stop_if_memory_is_too_small_for_nodes"])
 def test_one_waiver_covers_all_assertions_with_the_same_alias(name: str) -> None:
     decision = decide.decide(SMALL, [waiver(name)])
     assert decision.ignore_assert_errors

@@ -155,6 +155,6 @@ def test_one_invalid_waiver_does_not_prevent_parsing_the_valid_ones() -> None:
     assert len(mistakes) == 1
 
 
-def test_waivers_for_two_old_aliases_of_one_check_are_not_reported_as_duplicates() -> None:
-    waivers, mistakes = parse("[node_memory, control_plane_memory]")
+def test_waivers_for_two_names_of_one_check_are_not_reported_as_duplicates() -> None:
+    waivers, mistakes = parse("[stop_if_memory_is_too_small_for_nodes, memory_low]")
     assert ([each.check for each in waivers], mistakes) == (["memory_low", "memory_low"], [])

@@ -78,7 +78,7 @@ class Simulation:
         }  # fmt: skip
 
     def records(self, limit=None, planned=None):
-        """Simulate the steps of playbooks/tasks/workload.yml in order, and return the results by host."""
+        """Simulate the steps of playbooks/__internal/tasks/workload.yml in order, and return the results by host."""
         hosts = limit or list(self.cluster.hosts)
         planned = planned or plan.make(
             self.cluster, set(self.cluster.hosts) - set(hosts), 0, "owner"

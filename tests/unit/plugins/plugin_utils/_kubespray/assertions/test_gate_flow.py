@@ -141,7 +141,6 @@ def test_assert_is_evaluated_per_host_and_reports_the_values_it_read(tree: Tree)
             "hosts": ["bad"],
             "expression": "memory >= wanted | int",
             "variables": {"memory": "3", "wanted": "4" if NATIVE else "'4'"},
-            "values": {"memory": "3", "wanted": "4" if NATIVE else "'4'"},
             "message": "3 is too little",
         }
     ]
