@@ -213,7 +213,9 @@ all:
         ),
     ],
 )
-@pytest.mark.parametrize("playbook", ["preflight", "check_kubespray", "prepare", "renew", "verify"])
+@pytest.mark.parametrize(
+    "playbook", ["preflight", "__internal.check_kubespray", "prepare", "renew", "verify"]
+)
 def test_outdated_group_names_are_reported_with_their_hosts(
     playbook: str, inventory: str, named: tuple[str, ...], tmp_path: Path, kubespray: Path
 ) -> None:
@@ -287,7 +289,7 @@ def test_audit_reports_failing_kubespray_assertions_that_cannot_be_waived(
             "k8n_betwen: this is not a k8n.cluster variable; did you mean k8n_between?",
         ),
         (
-            "check_kubespray",
+            "__internal.check_kubespray",
             ("-e", "k8n_waiver=x"),
             "k8n_waiver: this is not a k8n.cluster variable; did you mean k8n_waivers?",
         ),
