@@ -26,6 +26,7 @@
         ansible_become: false
       changed_when: false
       check_mode: false
+      # Preflight diagnoses a host that fails here. The second import of this play then requires its answer.
       ignore_errors: true
       ignore_unreachable: true
       timeout: 90

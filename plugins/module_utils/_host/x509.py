@@ -38,10 +38,12 @@ def same_ca(one: Sequence[str], other: Sequence[str]) -> bool:
     return any(key in other for key in one[:1]) or any(key in one for key in other[:1])
 
 
-def same_cluster(
-    one: Mapping[str, Sequence[str]], other: Mapping[str, Sequence[str]]
-) -> bool | None:
-    """Compare two mappings of a kind of CA to its ca_keys(). Return None if they have no kind in common.
+# Maps "etcd" and "kubernetes" to the ca_keys() of that CA file.
+Identity = Mapping[str, Sequence[str]]
+
+
+def same_cluster(one: Identity, other: Identity) -> bool | None:
+    """Compare the CAs of two clusters. Return None if they have no kind of CA in common.
 
     One matching CA is enough, because a recovery can replace the other.
     """

@@ -18,6 +18,8 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import NamedTuple, Union
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host.x509 import Identity
+
 from .._files.state.store import RESTORE_OR_ADOPT, DamagedError, StateError, StateFile
 from .._text.outside import is_word, show
 from .groups import CLUSTER_GROUPS
@@ -38,10 +40,6 @@ class Member(NamedTuple):
 
 # Maps the name of a Kubespray variable or a program to its value.
 Settings = Mapping[str, Union[str, bool]]
-
-
-# Maps "etcd" and "kubernetes" to the digests of the public keys in that CA file.
-Identity = Mapping[str, Sequence[str]]
 
 
 class Deployed(NamedTuple):

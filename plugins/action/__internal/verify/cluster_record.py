@@ -15,6 +15,7 @@ from typing import Any, ClassVar
 from ansible import context
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
+from ansible_collections.k8n.cluster.plugins.module_utils._host.x509 import Identity
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift, situation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import (
@@ -235,7 +236,7 @@ class ActionModule(ControllerAction):
             )
 
 
-def _identity(probes: Mapping[str, Any], control_plane: Iterable[str]) -> deployed.Identity:
+def _identity(probes: Mapping[str, Any], control_plane: Iterable[str]) -> Identity:
     found = situation.installed(probes)
     hosts = filter(None, (parse(found.get(host)) for host in control_plane))
     return next((each.ca_keys for each in hosts if each.ca_keys), {})

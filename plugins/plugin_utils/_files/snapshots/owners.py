@@ -15,13 +15,10 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
-from ansible_collections.k8n.cluster.plugins.module_utils._host.x509 import same_cluster
+from ansible_collections.k8n.cluster.plugins.module_utils._host.x509 import Identity, same_cluster
 
 from ..state.store import StateError, StateFile, deleting
 from . import age
-
-# The CAs of a cluster, as in Archive.ca_keys.
-Identity = Mapping[str, Sequence[str]]
 
 
 def _parse(data: Mapping[str, Any]) -> dict[str, Identity]:

@@ -23,11 +23,12 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
+from ansible_collections.k8n.cluster.plugins.module_utils._host.x509 import Identity
 
 from .. import private_file
 from . import age, cluster_files
 from .options import IDENTITY, StoreError
-from .owners import Identity, Owners
+from .owners import Owners
 
 TIME = "%Y-%m-%dT%H-%M-%SZ"
 # The snapshot kinds, as suffixes after the timestamp in a file name. Each kind is rotated separately.
