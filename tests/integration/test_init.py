@@ -290,7 +290,7 @@ def test_init_with_a_newer_kubespray_updates_only_files_that_the_user_did_not_ed
     assert backup.read_text() == text
     # Ansible must not load the backup file, which still has the removed variable ingress_nginx_enabled.
     shown = run("ansible-inventory", "--host", "node-10-91-1-2", cwd=prod, env=PLAIN)
-    assert "helm_enabled" in shown.output
+    assert "ssh_bastion_confing__name" in shown.output
     assert "ingress_nginx_enabled" not in shown.output
 
 
