@@ -16,7 +16,7 @@
   strategy: linear
   tags: [always]
   tasks:
-    - name: Derive the files and objects from Kubespray's tasks
+    - name: List Kubespray's directories and namespaces
       k8n.cluster.__internal.rollback.change_step:
         step: survey
       run_once: true

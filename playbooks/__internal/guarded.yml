@@ -51,9 +51,47 @@
         kube_config_dir: "{{ hostvars[_k8n_first].kube_config_dir | default(omit) }}"
       delegate_to: "{{ _k8n_first }}"
 
+- name: Make each rollout stop at a pod that exits
+  hosts: "{{ _k8n_change.paced | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tags: [always]
+  vars: *variables
+  tasks:
+    - name: Have the DaemonSets wait for each new pod
+      k8n.cluster.__internal.rollback.change_step:
+        step: start_pacing
+
+- name: Finish the rollouts before the check
+  hosts: "{{ _k8n_change.unpaced_before | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tags: [always]
+  vars: *variables
+  tasks:
+    - &unpace
+      name: Wait for the DaemonSets, and restore their own pace
+      k8n.cluster.__internal.rollback.change_step:
+        step: end_pacing
+
 - name: Run the playbook
   ansible.builtin.import_playbook: >-
     {{ (_k8n_change | default({})).playbook | default('k8n.cluster.__internal.reach') }}
+
+- name: Finish the rollouts
+  hosts: "{{ _k8n_change.unpaced_after | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tags: [always]
+  vars: *variables
+  tasks:
+    - *unpace
 
 - name: Show the difference on the first host
   hosts: "{{ _k8n_change.shown | default('all:!all', true) }}"

@@ -45,7 +45,7 @@ def follow_up(host: Host, entry: Mapping[str, str], check_mode: bool) -> bool:
         return True
     if action == "rollout":
         if not check_mode:
-            _wait_for_rollout(host, target)
+            wait_for_rollout(host, target)
         return False
     argv = _command(host, action, target)
     if argv and not check_mode:
@@ -123,7 +123,7 @@ def _rewrite(host: Host, resource: str) -> str | None:
     return None
 
 
-def _wait_for_rollout(host: Host, target: str) -> None:
+def wait_for_rollout(host: Host, target: str) -> None:
     """Wait for a rollout to finish. The timeout restarts whenever another pod is replaced."""
 
     def progress() -> object:
@@ -147,7 +147,7 @@ def restart_daemon_sets(host: Host, check_mode: bool) -> list[str]:
     stale = [*host.stale_daemon_sets()]
     for name in () if check_mode else stale:
         do(host.kubectl("rollout", "restart", "-n", "kube-system", f"daemonset/{name}"), AskError)
-        _wait_for_rollout(host, f"DaemonSet.apps/kube-system/{name}")
+        wait_for_rollout(host, f"DaemonSet.apps/kube-system/{name}")
     return stale
 
 

@@ -21,7 +21,7 @@ from .._cluster.ask import AskError, do
 from .._cluster.observation import Host
 from .._cluster.waiting import wait_until_ok
 from .._host import processes
-from . import exits
+from . import exits, sysctls
 from .store import Store
 
 # Below /run, so that Kubespray's files stay as they are and a reboot removes it.
@@ -39,29 +39,34 @@ _STABLE_SECONDS = 6.0
 
 
 def restore(host: Host, store: Store) -> dict[str, list[str]]:
-    """Return the restored files and the restarted components. A second call finishes an interrupted one."""
+    """Return the restored files, the changed ones that have no copy, and the restarted components.
+
+    A second call finishes an interrupted one.
+    """
     saved = store.read()
     _stop_kubeadm(saved["since"])
     changed = store.changed()
-    # Record them first: after an interruption the files look unchanged, but their components still need a restart.
     earlier = store.read(_RESTORED) or {"files": []}
     if not changed and "restarted" in earlier:
-        return earlier
+        return {**earlier, "not_restored": store.changed_without_copy()}
     files = sorted({*changed, *earlier["files"]})
-    store.write(_RESTORED, {"files": files})
+    versions = (each for path in changed for each in (Path(path), store.original(path)))
+    parameters = sorted({*sysctls.named_in(versions), *earlier.get("sysctls", ())})
+    # Record them first: after an interruption the files look unchanged, but their components still need a restart.
+    store.write(_RESTORED, {"files": files, "sysctls": parameters})
     for path in changed:
         if path.endswith(".timer") and path not in saved["files"]:
             do(["systemctl", "disable", "--now", os.path.basename(path)], AskError)
-    store.restore(changed)
-    sysctls = store.restore_sysctls()
+    store.restore([path for path in changed if os.path.lexists(path) or path in saved["files"]])
+    parameters = sysctls.restore(saved["sysctls"], parameters)
     if checkpoints := store.read(_CHECKPOINTS):
         reset_checkpoints(store, checkpoints)
     do(["systemctl", "daemon-reload"], AskError)
     restarted = _restart(host, files, saved["active"], saved["failing"], bool(checkpoints))
     reset_checkpoints(store, ())
-    result = {"files": [*files, *sysctls], "restarted": restarted}
+    result = {"files": [*files, *parameters], "restarted": restarted}
     store.write(_RESTORED, result)
-    return result
+    return {**result, "not_restored": store.changed_without_copy()}
 
 
 def reset_checkpoints(store: Store, paths: Sequence[str]) -> None:

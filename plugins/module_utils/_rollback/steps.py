@@ -14,7 +14,7 @@ from typing import Any, Callable, Mapping
 from .._cluster.ask import AskError
 from .._cluster.observation import Host
 from .._commands import CommandTimeoutError
-from . import components, difference, exits, objects
+from . import components, difference, exits, objects, pacing, sysctls
 from .store import Store
 
 Request = Mapping[str, Any]
@@ -26,9 +26,10 @@ def _save(host: Host, store: Store, request: Request) -> dict[str, Any]:
     # The exited container of a deleted pod does not count if its successor runs.
     running = exits.running_containers(host)
     failing = {each.name for each in exits.current(host, 0)} - running
-    store.save(request["patterns"], request["sysctls"], active=active, failing=sorted(failing))
-    if request["with_objects"] and not objects.api_error(host):
-        objects.save(host, store, request["objects"], request["node_keys"])
+    state = {"active": active, "failing": sorted(failing), "sysctls": sysctls.read()}
+    store.save(request["patterns"], request["watched"], **state)
+    if request["objects"] and not objects.api_error(host):
+        objects.save(host, store, request["objects"])
     return {"has_objects": objects.is_saved(store)}
 
 
@@ -66,6 +67,16 @@ def _uncordon(host: Host, store: Store, request: Request) -> dict[str, Any]:
     return {}
 
 
+def _start_pacing(host: Host, store: Store, _request: Request) -> dict[str, Any]:
+    objects.pace(host, store)
+    return {}
+
+
+def _end_pacing(host: Host, _store: Store, _request: Request) -> dict[str, Any]:
+    pacing.end(host, waits=True)
+    return {}
+
+
 STEPS: dict[str, Callable[[Host, Store, Request], Mapping[str, Any]]] = {
     "save": _save,
     "watch": _watch,
@@ -74,6 +85,8 @@ STEPS: dict[str, Callable[[Host, Store, Request], Mapping[str, Any]]] = {
     "difference": _difference,
     "checkpoints": _checkpoints,
     "uncordon": _uncordon,
+    "start_pacing": _start_pacing,
+    "end_pacing": _end_pacing,
     "restore_files": lambda host, store, _request: components.restore(host, store),
     "restore_objects": lambda host, store, request: objects.restore(host, store, request["nodes"]),
 }

@@ -14,19 +14,31 @@ import glob
 import hashlib
 import json
 import os
+import re
 import shutil
 import stat
 import time
 from contextlib import suppress
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Any, Iterable, Iterator, Mapping
+from typing import Any, Iterable, Iterator, Mapping, Sequence
 
 # The copies include private keys. Kubespray's reset deletes /var/lib/kubelet, and so deletes them too.
 ROOT = Path("/var/lib/kubelet/k8n-rollback")
 KEPT = 3
 _MANIFEST = "files.json"
 _LARGE_BYTES = 2**20
+# A larger file is not a configuration file. Unless it is a binary, only its size and time are recorded.
+_MAX_BYTES = 2**24
+# The suffix of a pattern for a whole directory.
+TREE = "/**"
+# Neither saved nor reported: the backups of Ansible, kubeadm and Kubespray, the tokens that a network plugin renews,
+# and what the system maintains by itself.
+_IGNORED = re.compile(
+    r"~$|\.old$|/kubernetes/tmp/|/cni/net\.d/.*kubeconfig$|^/etc/(ld\.so\.cache|adjtime|\.\w+(\.lock)?)$"
+)
+# A network plugin overwrites its binary here in place, which would change a hard link too.
+_OVERWRITTEN = "/opt/cni/"
 _SELINUX = "security.selinux"
 Entry = Mapping[str, Any]
 
@@ -55,27 +67,28 @@ class Store:
         _commit(new, self.directory / name)
         return self.directory / name
 
-    def save(self, patterns: Iterable[str], sysctls: Iterable[str], **state: object) -> bool:
+    def save(self, patterns: Iterable[str], watched: Sequence[str] = (), **state: object) -> bool:
         """Copy the files that match the glob patterns. Return whether anything was added.
 
-        A resumed change keeps the copies and the `state` of its first attempt.
+        Of the files that match `watched`, only the size and time are recorded. A resumed change keeps the copies, that
+        record and the `state` of its first attempt.
         """
         self._create()
         before = self.read()
-        empty = {"version": 1, "since": time.time(), "patterns": [], "files": {}, "sysctls": {}}
-        saved = before or {**empty, **state}
+        saved = before or {
+            "version": 2, "since": time.time(), "patterns": [], "files": {},
+            "watched": watched, "stamps": _stamps(watched), **state,
+        }  # fmt: skip
         added = sorted({*patterns} - {*saved["patterns"]})
         files = {
             path: self._copy(path)
             for path in _matching(added)
             if not any(fnmatchcase(path, each) for each in saved["patterns"])
         }
-        values = {path: value for path in sysctls if (value := _sysctl(path)) is not None}
         saved = {
             **saved,
             "patterns": [*saved["patterns"], *added],
             "files": {**files, **saved["files"]},
-            "sysctls": {**values, **saved["sysctls"]},
         }
         if saved != before:
             self.write(_MANIFEST, saved)
@@ -85,8 +98,24 @@ class Store:
     def changed(self) -> list[str]:
         """Return the files that were changed, deleted or created since they were saved."""
         saved = self.read()
-        paths = sorted({*saved["files"], *_matching(saved["patterns"])})
-        return [path for path in paths if _entry(path) != saved["files"].get(path)]
+        files = saved["files"]
+        paths = sorted({*files, *_matching(saved["patterns"])})
+        return [
+            path
+            for path in paths
+            if "stamp" not in files.get(path, ()) and _entry(path) != files.get(path)
+        ]
+
+    def changed_without_copy(self) -> list[str]:
+        """Return the changed files that cannot be restored."""
+        saved = self.read()
+        # Format 1 has only the files that a run was predicted to write.
+        if saved["version"] == 1:
+            return ["files that release 0.5.0 did not record"]
+        files, before, now = saved["files"], saved["stamps"], _stamps(saved["watched"])
+        large = [path for path, each in files.items() if "stamp" in each and _entry(path) != each]
+        differing = {path for path in {*before, *now} if before.get(path) != now.get(path)}
+        return sorted({*large, *(differing - {*files})})
 
     def original(self, path: str) -> Path | None:
         """Return the copy of a regular file, or None if the file did not exist."""
@@ -111,14 +140,6 @@ class Store:
                 with suppress(OSError):
                     os.rmdir(os.path.dirname(path))
 
-    def restore_sysctls(self) -> list[str]:
-        """Give the kernel its saved values, and return the paths of those that differed."""
-        saved = self.read()["sysctls"]
-        changed = [path for path, value in saved.items() if _sysctl(path) not in (value, None)]
-        for path in changed:
-            Path(path).write_text(f"{saved[path]}\n", encoding="utf-8")
-        return changed
-
     def _create(self) -> None:
         self._root.parent.mkdir(parents=True, exist_ok=True)
         for each in (self._root, self._content, self.directory):
@@ -130,7 +151,8 @@ class Store:
             new = self._content / ".new"
             new.unlink(missing_ok=True)
             # Ansible and tar replace a binary with a new file, so a hard link keeps the old one and needs no space.
-            if entry["mode"] & 0o111 and os.path.getsize(path) > _LARGE_BYTES:
+            is_binary = entry["mode"] & 0o111 and os.path.getsize(path) > _LARGE_BYTES
+            if is_binary and not path.startswith(_OVERWRITTEN):
                 with suppress(OSError):
                     os.link(path, new)
             if not new.exists():
@@ -180,12 +202,34 @@ class Store:
 def _matching(patterns: Iterable[str]) -> Iterator[str]:
     """Yield the matching files and links, and the targets of the links, which Ansible edits through them."""
     for pattern in patterns:
-        for path in filter(_is_file, glob.glob(pattern)):
+        is_tree = pattern.endswith(TREE)
+        for path in _below(pattern[: -len(TREE)]) if is_tree else glob.glob(pattern):
+            if _IGNORED.search(path) or not _is_file(path):
+                continue
             yield path
             # The target of resolv.conf under /run belongs to the resolver.
             target = os.path.realpath(path)
             if os.path.islink(path) and target.startswith("/etc/") and _is_file(target):
                 yield target
+
+
+def _below(top: str) -> Iterator[str]:
+    """Yield every entry below a directory. Unlike glob, include hidden files, and follow no link."""
+    for directory, directories, names in os.walk(top):
+        yield from (os.path.join(directory, name) for name in (*directories, *names))
+
+
+def _stamps(patterns: Iterable[str]) -> dict[str, object]:
+    found: dict[str, object] = {}
+    for path in _matching(patterns):
+        # A program may delete its temporary file meanwhile.
+        with suppress(FileNotFoundError):
+            found[path] = os.readlink(path) if os.path.islink(path) else _stamp(os.stat(path))
+    return found
+
+
+def _stamp(found: os.stat_result) -> list[int]:
+    return [found.st_size, found.st_mtime_ns]
 
 
 def _is_file(path: str) -> bool:
@@ -198,6 +242,8 @@ def _entry(path: str) -> Entry | None:
     if os.path.islink(path):
         return {"link": os.readlink(path)}
     found = os.stat(path)
+    if found.st_size > _MAX_BYTES and not found.st_mode & 0o111:
+        return {"stamp": _stamp(found)}
     return {
         "sha256": _digest(Path(path)),
         "mode": stat.S_IMODE(found.st_mode),
@@ -211,13 +257,6 @@ def _digest(path: Path) -> str:
         while block := file.read(_LARGE_BYTES):
             digest.update(block)
     return digest.hexdigest()
-
-
-def _sysctl(path: str) -> str | None:
-    try:
-        return Path(path).read_text(encoding="utf-8").strip()
-    except OSError:
-        return None
 
 
 def _commit(new: Path, path: Path) -> None:

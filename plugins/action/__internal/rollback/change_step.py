@@ -49,7 +49,7 @@ class ActionModule(ControllerAction):
             "required": True,
             "choices": [
                 "survey", "save", "watch", "start_drain", "end_drain", "uncordon", "stable", "difference", "findings",
-                "inspect", "restore_files", "restore_objects",
+                "inspect", "start_pacing", "end_pacing", "restore_files", "restore_objects",
             ],
         },
         "checked": {"type": "raw"},
@@ -75,14 +75,13 @@ class ActionModule(ControllerAction):
     def _survey(self) -> None:
         request = self._request
         self._report("survey", survey.cluster(self._view, request["names"]), "")
-        self._report(
-            "to_save", survey.to_save(self._view, request["tags"], request["follow_ups"]), ""
-        )
+        self._report("to_save", survey.to_save(self._view, request["follow_ups"]), "")
 
     def _save(self) -> None:
         wanted = child.read(self._request["reports"])["to_save"][""]
-        is_server = self._host in self._view.control_plane
-        self._report("save", self._agent("save", **wanted, with_objects=is_server))
+        if self._host not in self._view.control_plane:
+            wanted["objects"] = None
+        self._report("save", self._agent("save", **wanted))
 
     def _watch(self) -> None:
         # In the foreground, so that an error fails the task.
@@ -124,6 +123,12 @@ class ActionModule(ControllerAction):
 
     def _stable(self) -> None:
         self._agent("stable")
+
+    def _start_pacing(self) -> None:
+        self._agent("start_pacing")
+
+    def _end_pacing(self) -> None:
+        self._agent("end_pacing")
 
     def _difference(self) -> None:
         files = self._agent("difference")["files"]

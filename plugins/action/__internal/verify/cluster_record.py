@@ -262,13 +262,13 @@ def _show_edits(
     try:
         edits = manual_edits.find(history, drift.STATE.read(folder) or {}, observed=observed)
         asserted = calico.find(history, first, observed)
-        if lines := [
+        lines = [
             *edits.lines,
-            *edits.unchecked,
+            manual_edits.NOT_COMPARED,
             *asserted.lines,
             *refusals(asserted.refusals, "WARNING"),
-        ]:
-            say("\n".join([*lines, ""]))
+        ]
+        say("\n".join([*lines, ""]))
         return provenance.to_record(history.root, edits.edits)
     except Exception as exc:  # only warn: adopt has succeeded, and plan checks for edits again
         display.warning(f"The hosts were not checked for manual edits: {exc}")

@@ -22,7 +22,9 @@ options:
     description: The step to run.
     type: str
     required: true
-    choices: [save, watch, inspect, stable, difference, checkpoints, uncordon, restore_files, restore_objects]
+    choices:
+      [save, watch, inspect, stable, difference, checkpoints, uncordon, start_pacing, end_pacing, restore_files,
+       restore_objects]
   request:
     description: The input of the step. Its format is private.
     type: dict

@@ -32,12 +32,13 @@ _DICTIONARIES = """
 """
 # Other variables that a role must define.
 _DEFAULTS = """
-    allow_ungraceful_removal apiserver_loadbalancer_domain_name argocd_enabled argocd_namespace azure_csi_enabled
-    bin_dir calico_bgp_listen_port calico_bpf_enabled calico_datastore calico_ipam_host_local calico_ipip_mode
-    calico_ipip_mode_ipv6 calico_network_backend calico_nftable_mode calico_pool_blocksize calico_version
-    calico_vxlan_mode calico_vxlan_mode_ipv6 calico_vxlan_port calico_wireguard_enabled cert_management
-    cert_manager_enabled cert_manager_namespace cilium_agent_health_port cilium_auto_direct_node_routes
-    cilium_cli_version cilium_cluster_name cilium_deploy_additionally cilium_enable_hubble cilium_encryption_enabled
+    alb_ingress_controller_namespace allow_ungraceful_removal apiserver_loadbalancer_domain_name argocd_enabled
+    argocd_namespace audit_policy_file audit_webhook_config_file azure_csi_enabled bin_dir calico_bgp_listen_port
+    calico_bpf_enabled calico_datastore calico_ipam_host_local calico_ipip_mode calico_ipip_mode_ipv6
+    calico_network_backend calico_nftable_mode calico_pool_blocksize calico_version calico_vxlan_mode
+    calico_vxlan_mode_ipv6 calico_vxlan_port calico_wireguard_enabled cert_management cert_manager_enabled
+    cert_manager_namespace cilium_agent_health_port cilium_auto_direct_node_routes cilium_cli_version
+    cilium_cluster_name cilium_deploy_additionally cilium_enable_hubble cilium_encryption_enabled
     cilium_encryption_type cilium_envoy_image_repo cilium_envoy_image_tag cilium_hubble_envoy_image_repo
     cilium_hubble_envoy_image_tag cilium_identity_allocation_mode cilium_install_extra_flags cilium_ipam_mode
     cilium_kube_proxy_replacement cilium_mtu cilium_operator_image_repo cilium_operator_image_tag cilium_tunnel_mode
@@ -46,23 +47,23 @@ _DEFAULTS = """
     containerd_snapshotter containerd_static_binary containerd_storage_dir containerd_use_systemd_cgroup
     containerd_version control_plane_node_become_ready_tries credentials_dir crio_root
     csi_snapshot_controller_enabled custom_cni_chart_namespace custom_cni_chart_ref custom_cni_chart_release_name
-    custom_cni_chart_repository_url deploy_container_engine disable_host_nameservers dns_domain dns_mode dns_servers
-    docker_cgroup_driver docker_daemon_graph download_always_pull download_container download_delegate
-    download_force_cache download_localhost download_run_once download_validate_certs drain_fallback_enabled
-    drain_fallback_grace_period drain_fallback_retries drain_fallback_retry_delay_seconds drain_fallback_timeout
-    drain_grace_period drain_nodes drain_pod_selector drain_retries drain_retry_delay_seconds drain_timeout
-    enable_nodelocaldns enable_nodelocaldns_secondary etcd_access_address etcd_binary_checksum etcd_cert_dir
-    etcd_client_url etcd_config_dir etcd_data_dir etcd_deployment_type etcd_election_timeout etcd_events_client_url
-    etcd_events_cluster_enabled etcd_events_cluster_setup etcd_events_data_dir etcd_events_peer_url
-    etcd_heartbeat_interval etcd_member_name etcd_peer_url etcd_retries etcd_script_dir etcd_version
-    external_cloud_provider flannel_backend_type flannel_vxlan_port flush_iptables force_etcd_cert_refresh
-    gateway_api_channel gateway_api_enabled gateway_api_version gcp_pd_csi_enabled gvisor_enabled host_architecture
-    ignore_assert_errors image_arch image_command_tool image_pull_command ipv4_stack ipv6_stack is_fedora_coreos
-    k8s_image_pull_policy kata_containers_enabled kube_api_anonymous_auth
-    kube_apiserver_admission_control_config_file kube_apiserver_bind_address kube_apiserver_global_endpoint
-    kube_apiserver_node_port_range kube_apiserver_port kube_apiserver_use_authentication_config_file
-    kube_apiserver_use_authorization_config_file kube_cert_dir kube_config_dir
-    kube_controller_manager_allocate_node_cidrs kube_encrypt_secret_data kube_encrypt_token
+    custom_cni_chart_repository_url custom_cni_namespace deploy_container_engine disable_host_nameservers dns_domain
+    dns_mode dns_servers docker_cgroup_driver docker_daemon_graph download_always_pull download_container
+    download_delegate download_force_cache download_localhost download_run_once download_validate_certs
+    drain_fallback_enabled drain_fallback_grace_period drain_fallback_retries drain_fallback_retry_delay_seconds
+    drain_fallback_timeout drain_grace_period drain_nodes drain_pod_selector drain_retries drain_retry_delay_seconds
+    drain_timeout enable_nodelocaldns enable_nodelocaldns_secondary etcd_access_address etcd_binary_checksum
+    etcd_cert_dir etcd_client_url etcd_config_dir etcd_data_dir etcd_deployment_type etcd_election_timeout
+    etcd_events_client_url etcd_events_cluster_enabled etcd_events_cluster_setup etcd_events_data_dir
+    etcd_events_peer_url etcd_heartbeat_interval etcd_member_name etcd_peer_url etcd_retries etcd_script_dir
+    etcd_version external_cloud_provider flannel_backend_type flannel_vxlan_port flush_iptables
+    force_etcd_cert_refresh gateway_api_channel gateway_api_enabled gateway_api_version gcp_pd_csi_enabled
+    gvisor_enabled haproxy_config_dir host_architecture ignore_assert_errors image_arch image_command_tool
+    image_pull_command ipv4_stack ipv6_stack is_fedora_coreos k8s_image_pull_policy kata_containers_enabled
+    kube_api_anonymous_auth kube_apiserver_admission_control_config_file kube_apiserver_bind_address
+    kube_apiserver_global_endpoint kube_apiserver_node_port_range kube_apiserver_port
+    kube_apiserver_use_authentication_config_file kube_apiserver_use_authorization_config_file kube_cert_dir
+    kube_config_dir kube_controller_manager_allocate_node_cidrs kube_encrypt_secret_data kube_encrypt_token
     kube_encryption_algorithm kube_external_ca_mode kube_manifest_dir kube_network_node_prefix kube_network_plugin
     kube_network_plugin_multus kube_node_addresses kube_oidc_auth kube_override_hostname kube_ovn_node_switch_cidr
     kube_ovn_tunnel_type kube_owner kube_pod_security_use_default kube_pods_subnet kube_pods_subnet_ipv6
@@ -76,26 +77,28 @@ _DEFAULTS = """
     kube_vip_bgp_sourceif kube_vip_bgppeers kube_vip_controlplane_enabled kube_vip_enabled kube_vip_interface
     kube_vip_lb_enable kube_vip_leasename kube_vip_metrics_enabled kube_vip_metrics_port kube_vip_services_enabled
     kube_vip_services_interface kube_webhook_authorization kube_webhook_token_auth kubeadm_image_repo
-    kubeadm_init_phases_skip kubeadm_patches_dir kubelet_csr_approver_enabled kubelet_csr_approver_repository_url
-    kubelet_enforce_node_allocatable kubelet_fail_cgroup_v1 kubelet_fail_swap_on kubelet_flexvolumes_plugins_dir
-    kubelet_healthz_port kubelet_rotate_server_certificates kubelet_secure_addresses kubelet_shutdown_grace_period
-    kubelet_shutdown_grace_period_critical_pods kubelet_systemd_hardening loadbalancer_apiserver_localhost
-    loadbalancer_apiserver_type local_path_provisioner_claim_root local_path_provisioner_enabled
-    local_path_provisioner_namespace local_path_provisioner_storage_class local_release_dir
-    local_volume_provisioner_enabled local_volume_provisioner_namespace local_volume_provisioner_storage_classes
-    macvlan_interface manual_dns_server metallb_enabled metallb_memberlist_port metallb_port metallb_speaker_enabled
-    metrics_server_container_port metrics_server_enabled metrics_server_host_network
-    metrics_server_kubelet_insecure_tls minimal_master_memory_mb minimal_node_memory_mb
-    node_feature_discovery_enabled nodelocaldns_health_port nodelocaldns_ip nodelocaldns_prometheus_port
-    nodelocaldns_second_health_port nodelocaldns_secondary_prometheus_port ntp_enabled ntp_manage_config ntp_package
-    nvidia_accelerator_enabled override_system_hostname peer_with_calico_rr ping_access_ip preinstall_selinux_state
-    registry_disk_size registry_enabled registry_namespace registry_storage_access_mode registry_storage_class
-    remove_default_searchdomains resolvconf_mode runc_package_name scheduler_plugins_enabled skip_downloads
-    skip_http_proxy_on_os_packages skip_kubeadm_images skydns_server skydns_server_secondary
-    snapshot_controller_namespace sysctl_file_path sysctl_ignore_unknown_keys system_upgrade
+    kubeadm_init_phases_skip kubeadm_patches_dir kubelet_csr_approver_enabled kubelet_csr_approver_namespace
+    kubelet_csr_approver_repository_url kubelet_enforce_node_allocatable kubelet_fail_cgroup_v1 kubelet_fail_swap_on
+    kubelet_flexvolumes_plugins_dir kubelet_healthz_port kubelet_rotate_server_certificates kubelet_secure_addresses
+    kubelet_shutdown_grace_period kubelet_shutdown_grace_period_critical_pods kubelet_systemd_hardening
+    loadbalancer_apiserver_localhost loadbalancer_apiserver_type local_path_provisioner_claim_root
+    local_path_provisioner_enabled local_path_provisioner_namespace local_path_provisioner_storage_class
+    local_release_dir local_volume_provisioner_enabled local_volume_provisioner_namespace
+    local_volume_provisioner_storage_classes macvlan_interface manual_dns_server metallb_enabled
+    metallb_memberlist_port metallb_port metallb_speaker_enabled metrics_server_container_port metrics_server_enabled
+    metrics_server_host_network metrics_server_kubelet_insecure_tls minimal_master_memory_mb minimal_node_memory_mb
+    nginx_config_dir node_feature_discovery_enabled node_feature_discovery_namespace nodelocaldns_health_port
+    nodelocaldns_ip nodelocaldns_prometheus_port nodelocaldns_second_health_port
+    nodelocaldns_secondary_prometheus_port ntp_enabled ntp_manage_config ntp_package nvidia_accelerator_enabled
+    override_system_hostname peer_with_calico_rr ping_access_ip preinstall_selinux_state registry_disk_size
+    registry_enabled registry_namespace registry_storage_access_mode registry_storage_class
+    remove_default_searchdomains resolvconf_mode runc_bin_dir runc_package_name scheduler_plugins_enabled
+    scheduler_plugins_namespace skip_downloads skip_http_proxy_on_os_packages skip_kubeadm_images skydns_server
+    skydns_server_secondary snapshot_controller_namespace sysctl_file_path sysctl_ignore_unknown_keys system_upgrade
     systemd_resolved_disable_stub_listener typha_enabled upcloud_csi_enabled upgrade_cluster_setup
     upgrade_node_always_cordon upgrade_node_confirm upgrade_node_fail_if_drain_fails upgrade_node_pause_seconds
     upgrade_node_post_upgrade_confirm upgrade_node_post_upgrade_pause_seconds vsphere_csi_enabled
+    vsphere_csi_namespace
 """
 # Variables that Kubespray must mention. They have no default, or not in every release.
 _READ = """
@@ -120,6 +123,7 @@ _SINCE = {
     "cilium_envoy_image_repo": "2.32.0",
     "cilium_envoy_image_tag": "2.32.0",
     "control_plane_node_become_ready_tries": "2.30.0",
+    "custom_cni_namespace": "2.32.0",
     "kube_apiserver_authentication_config_jwt": "2.31.0",
     "kube_apiserver_use_authentication_config_file": "2.31.0",
     "kube_controller_manager_allocate_node_cidrs": "2.32.0",

@@ -9,17 +9,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Iterator, Mapping
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.system_objects import (
     KUBEADM,
     kind_and_name,
 )
 
+from ..contract.declared import Role
 from ..index.parsing import words_of
 from ..reach import Roles
 from ..settings.values import Values
-from . import writes
+from .conditions import prepared
+from .rendering import Renderer, has_output
 
 # Each row: (parts of an object's name, the phase of kubeadm init that creates it). The last row takes the rest.
 _PHASES = (
@@ -28,6 +31,13 @@ _PHASES = (
     (("kubeadm-config", "kubelet-config"), "upload-config all"),
     (("kubeadm-certs",), "upload-certs"),
     (("",), "bootstrap-token"),
+)
+
+# Matches the kind and name of a DaemonSet, Deployment or ConfigMap in a template, even one that cannot be rendered
+# before the run.
+_WORKLOAD = re.compile(
+    r"^kind: *(DaemonSet|Deployment|ConfigMap)\n(?:\w.*\n)*?metadata:\n(?:  .*\n)*?  name: *([a-z0-9.-]+)$",
+    re.MULTILINE,
 )
 
 
@@ -42,7 +52,7 @@ def expected(objects: Mapping[str, str], roles: Roles, values: Values) -> dict[s
     Raises KubesprayError.
     """
     is_applied = any(not creator.startswith(KUBEADM) for creator in objects.values())
-    rendered = writes.find(roles, [values], set()).objects if is_applied else ()
+    rendered = {*_applied(roles, values)} if is_applied else ()
     skipped = str(values.get("kubeadm_init_phases_skip"))
 
     def is_deleted(name: str) -> bool:
@@ -68,3 +78,19 @@ def expected(objects: Mapping[str, str], roles: Roles, values: Values) -> dict[s
         )
 
     return {name: creator for name, creator in objects.items() if is_expected(name, creator)}
+
+
+def _applied(roles: Roles, values: Values) -> Iterator[str]:
+    """Yield the objects of the manifests that a full run applies."""
+    renderer = Renderer(roles.index, prepared(roles.index, values))
+    running = [*filter(renderer.may_run, roles.playbook.tasks)]
+    loops = words_of(
+        str([task.entry.get(key) for task in running for key in ("loop", "with_items")])
+    )
+    for task in filter(has_output, running):
+        if task.facts & loops or task.role.startswith((Role.ADDONS, Role.PLUGINS)):
+            rendered = renderer.render([task])[0] or ()
+            yield from (each.target for each in rendered if each.kind == "object")
+    for file in {file for task in running for file in task.templates}:
+        for kind, name in _WORKLOAD.findall(roles.index.text(file)):
+            yield f"{kind}{'' if kind == 'ConfigMap' else '.apps'}/kube-system/{name}"

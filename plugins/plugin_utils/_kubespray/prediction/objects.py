@@ -28,7 +28,7 @@ from ..settings.values import Values
 from .conditions import UNKNOWN
 from .difference import selector
 from .outputs import Output
-from .overwrites import Edit, Files, Templates, Texts
+from .overwrites import Edit, Files, Templates
 from .whole_files import destination
 
 # kubeadm writes this ConfigMap. It lists every field, with an empty value if the template has none.
@@ -38,7 +38,7 @@ _UNSET = ("", "0", "0.000s", "[]", "{}", "null", "false")
 _DEFAULTED = re.compile(
     r":\.?(?:bindAddress|clusterCIDR|clientConnection\.kubeconfig|featureGates.*)$|kubeconfig\.conf"
 )
-_READ = re.compile(r"(ConfigMap|(DaemonSet|Deployment)\.apps)/kube-system/")
+
 _ROLES = ("kubernetes-apps", "network_plugin")
 
 
@@ -68,10 +68,6 @@ class Objects(Templates):
                 and any(f"/{path.rpartition('/')[2]}" in each for each in self._unrendered)
             )
         ]
-
-    def compared(self, texts: Texts) -> set[str]:
-        """Return the rendered objects of the kinds that settings_probe reads."""
-        return {path for path in self._now if _READ.match(path)}
 
     def _deleted(self, path: str, expected: Sequence[str], live: Collection[str]) -> list[str]:
         if path == _KUBE_PROXY or TOO_LARGE in live:

@@ -173,14 +173,6 @@ class Templates:
             if (path.endswith(IN_DRIFT) or static_pods.component_of(path)) and path not in self._now
         ]
 
-    def compared(self, texts: Texts) -> set[str]:
-        """Return the paths that edits() compares in full or that do not exist, given a host's texts."""
-        return {path for path, text in texts.items() if text is None} | {
-            path
-            for path in self._now
-            if path.endswith(IN_DRIFT) or _parsed(path, texts) is not None
-        }
-
     def edits(self, files: Files, texts: Texts = MappingProxyType({})) -> Iterator[Edit]:
         """Yield the edits. `files` comes from the drift check, and `texts` from settings_probe."""
         for path in self._now:

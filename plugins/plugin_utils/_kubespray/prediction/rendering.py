@@ -12,7 +12,6 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from collections.abc import Set as AbstractSet
 from contextlib import suppress
 from typing import Any
 
@@ -22,7 +21,7 @@ from ..._ansible.templates import ERRORS
 from ..assertions.names import strings
 from ..index.parsing import words_of
 from ..index.source import Index
-from ..index.tasks import Task, playbook
+from ..index.tasks import Task
 from ..settings.files import as_templates
 from ..settings.values import Values
 from . import outputs
@@ -99,7 +98,6 @@ class Renderer:
         """Return the value of a template for each item of the task's loop; nothing if it cannot be predicted."""
         try:
             values = self._values_of(task)
-            values = values.beside(dict(self._set_before(task, words_of(str(template)))))
             items = loop_items(task.entry, values) if is_loop(task.entry) else [None]
             return [
                 str(self._evaluate(template, values.beside({"item": item})))
@@ -107,19 +105,6 @@ class Renderer:
             ]
         except (_UnpredictableError, RecursionError, *ERRORS):
             return []
-
-    def _set_before(self, task: Task, names: AbstractSet[str]) -> Iterator[tuple[str, Any]]:
-        """Yield the facts among `names` that only one task sets, unconditionally and earlier in the same file."""
-        for name in names & set_at_run_time(self._index):
-            setters = {
-                each.source: each for each in playbook(self._index).tasks if name in each.facts
-            }
-            (file, line), setter = next(iter(setters.items()), (task.source, task))
-            if len(setters) == 1 and file == task.source[0] and line < task.source[1]:
-                value = setter.entry.get("set_fact", {}).get(name)
-                is_plain = not (conditions(setter.entry) or is_loop(setter.entry))
-                if is_plain and isinstance(value, str) and self._conditions.is_decided(value):
-                    yield name, as_templates(value)
 
     def _values_of(self, task: Task) -> Values:
         local = self._index.variables(task.role, "vars")

@@ -238,7 +238,10 @@ def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
         for step in made.steps
     )
     made = made._replace(steps=() if refused else steps, refused=(*made.refused, *refused))
-    return made, [*edits.lines, *edits.unchecked, *asserted.lines]
+    others = (
+        [manual_edits.NOT_COMPARED] if any(step.configures_cluster for step in made.steps) else []
+    )
+    return made, [*edits.lines, *others, *asserted.lines]
 
 
 def _at_start(step: Step, view: View) -> Iterator[Refusal]:

@@ -35,7 +35,7 @@ from ..differences.changes import UPGRADE_SETUP
 from ..messages import Refusal
 from ..options import CONFIRM
 from ..step import Step
-from . import systems, unchecked
+from . import systems
 from .provenance import Provenance
 
 NAME = "manual_edits"
@@ -44,6 +44,10 @@ _MAX_GROUPS = 8
 _MAX_LISTED = 30
 _MAX_TEXT = 2**16
 _ADDONS = "the add-ons"
+NOT_COMPARED = (
+    "\nManual edits are compared for the settings of the components and add-ons. Kubespray may overwrite those of its "
+    "other files and objects."
+)
 
 
 class _Dumper(yaml.SafeDumper):
@@ -57,8 +61,6 @@ class Overwritten(NamedTuple):
     lines: Sequence[str] = ()
     # The hosts whose edits cannot be explained by a changed setting.
     hosts: Sequence[str] = ()
-    # The lines about the other files and objects that the run may write.
-    unchecked: Sequence[str] = ()
     # The edits of each host's files.
     edits: Mapping[str, Sequence[Edit]] = MappingProxyType({})
     # Where entries are overwritten: hosts, the add-ons, and files in which an edit looks like a change of the release.
@@ -149,9 +151,6 @@ def find(
         texts = {host: _texts(observed.get(host)) for host in hosts}
         for host in hosts:
             found.add_files(templates, files[host], texts[host], hidden, host, steps)
-        compared = set.intersection(*map(templates.compared, texts.values()))
-        variants = systems.variants(history.values(hosts[0]), hosts, observed)
-        found.written |= {*unchecked.find(roles, variants, hosts, steps)} - compared
         if reader in hosts:
             objects = Objects(roles.index, predictor.values, partial(_is_run, steps, reader))
             if old:
@@ -160,7 +159,6 @@ def find(
     return Overwritten(
         [*found.lines(_beyond_limit(groups.values()))],
         found.certain,
-        [*found.unchecked()],
         found.edits,
         found.listed,
     )
@@ -189,9 +187,6 @@ class _Found:
         self.edits: dict[str, Sequence[Edit]] = {}
         self.certain: list[str] = []
         self.unpredicted: set[str] = set()
-        # The files and objects that the run may write, without the compared files.
-        self.written: set[str] = set()
-        self._compared_objects: set[str] = set()
         self._alike: dict[tuple[Edit, ...], tuple[Templates, Texts, list[str]]] = {}
 
     def add_files(
@@ -220,7 +215,6 @@ class _Found:
 
     def add_objects(self, objects: Objects, live: Files, hidden: Set[str], upgrades: bool) -> None:
         self.unpredicted.update(objects.unpredicted(live))
-        self._compared_objects = objects.compared({})
         differing = [each for each in objects.edits(live) if not (upgrades and each.key == "image")]
         if edits := self._manual(differing, _ADDONS, live, objects, {}):
             self._alike[edits] = (objects, {}, [_ADDONS])
@@ -262,9 +256,6 @@ class _Found:
                 yield "   " + printable(f"{path}: {some(names, _MAX_LISTED)}", _MAX_TEXT)
         if self.unpredicted:
             yield f"\nNot checked for manual edits: {some(sorted(map(printable, self.unpredicted)))}."
-
-    def unchecked(self) -> Iterator[str]:
-        return unchecked.lines(self.written - self._compared_objects - self.unpredicted)
 
 
 def _beyond_limit(groups: Iterable[tuple[Any, ...]]) -> list[str]:

@@ -24,7 +24,7 @@ _SHAPES = {
     "difference": {
         "files": [{"path": str, "entries": [{"sign": str, "name": str, "value": Maybe(str)}]}]
     },
-    "restore_files": {"files": [str], "restarted": [str]},
+    "restore_files": {"files": [str], "restarted": [str], "not_restored": [str]},
     "restore_objects": {"objects": [str], "kept": [str]},
 }
 _MAX_TEXT = 1000

@@ -16,15 +16,13 @@ from ..._ansible.settled import Settled
 from ..._inventory import roles as host_roles
 from ..._kubespray import collection
 from ..._kubespray.assertions.names import strings
-from ..._kubespray.prediction import writes
+from ..._kubespray.index import source
 from ..._kubespray.reach import Roles
 from ..._kubespray.settings.history import History
 from .. import options
 from ..run_view import RunView
+from . import scope
 
-# The maximum number of hosts for which written paths are predicted. Hosts with identical variables count as one, and
-# more would rarely add a path.
-_MAX_GROUPS = 8
 _OBJECT_ROLES = ("kubernetes-apps", "network_plugin")
 # The minimum length of a string to mask as a secret. A shorter one would also match harmless text.
 _SHORTEST_SECRET = 4
@@ -49,32 +47,20 @@ def cluster(view: RunView, names: Sequence[str]) -> dict[str, Any]:
     }
 
 
-def to_save(
-    view: RunView, tags: Sequence[str], follow_ups: Sequence[Mapping[str, Any]]
-) -> dict[str, Sequence[str]]:
-    """Return the files, sysctls and objects to back up: all that Kubespray and the follow-up actions may change."""
+def to_save(view: RunView, follow_ups: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+    """Return the request of change_agent's step "save"."""
     history = _history(view)
-    kinds = {
-        tuple(view.hostvars[host]["group_names"]): host for host in reversed(view.hosts)
-    }.values()
-    distinct = {id(each): each for each in map(history.values, (*kinds, *view.hosts))}
-    chosen = [*distinct.values()][:_MAX_GROUPS]
-    found = writes.find(Roles(history.root), chosen, {*tags})
-
-    def targets(*actions: str) -> list[str]:
-        return [each["target"] for each in follow_ups if each["action"] in actions]
-
-    files = [each.partition("=")[0] for each in targets("file", "line")]
-    # Also back up the symlink that enables each systemd unit, because disabling a timer deletes it.
-    links = [f"/etc/systemd/system/*.wants/{each}" for each in targets("unit")]
-    objects = filter(writes.is_restorable, targets("object", "recreate", "rollout"))
-    keys = [each.partition("=")[2] for each in targets("label", "taint")]
-    return {
-        "patterns": [*found.patterns, *files, *links],
-        "sysctls": found.sysctls,
-        "objects": [*found.objects, *objects],
-        "node_keys": [*found.node_keys, *keys],
-    }
+    index = source.of(history.root)
+    hosts = [
+        *{
+            id(each): each for each in map(history.values, (*view.control_plane, *view.hosts))
+        }.values()
+    ]
+    files = scope.of_files(index, hosts)
+    # A follow-up may remove a file that an old value of a variable has placed elsewhere.
+    left = (each["target"] for each in follow_ups if each["action"] in ("file", "line"))
+    files["patterns"] += (each.partition("=")[0] for each in left)
+    return {**files, "objects": scope.of_objects(index, hosts, follow_ups)}
 
 
 def secrets(view: RunView, names: Sequence[str], host: str) -> list[str] | None:

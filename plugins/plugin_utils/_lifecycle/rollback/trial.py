@@ -16,7 +16,7 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
 from ..._checks.commands import playbook
-from ..._files.state import operation, rollback
+from ..._files.state import rollback
 from ..._text.words import some
 from .. import result as plan_result
 from ..context import Execution
@@ -72,7 +72,7 @@ class Trial:
 
         Return None if no rollback is needed; the caller then reports the failure.
         """
-        change, folder = self._change, self._execution.folder
+        change = self._change
         if not change.name:
             return "This step has changed nothing. Fix the errors above, then run k8n.cluster.apply again."
         found = undo.new_findings(self._last, change.known)
@@ -102,9 +102,7 @@ class Trial:
                 "The failed state is kept.", [playbook("plan", purpose="To plan the rollback")]
             )
             return undo.described("Not rolled back, because k8n_rollback is false.", lines, fix)
-        outcome = undo.roll_back(self._execution)
-        if not outcome.fix:
-            operation.abandon(folder)
+        outcome = undo.roll_back(self._execution, abandons=True)
         return undo.described(
             f"{outcome.headline}.", [*lines, *outcome.lines], outcome.fix or undo.CORRECT
         )
@@ -125,11 +123,10 @@ class Trial:
         request = {
             "name": change.name,
             "names": change.names,
-            "tags": sorted(self._tags()),
             "follow_ups": step.follow_ups,
             "gated": undo.CLUSTER_HOSTS,
             "wait": 0,
-            "test": False,
+            "test": True,
         }
         result = child.run(self._execution.call, [child.BEGIN], request)
         if result.code:
@@ -141,16 +138,13 @@ class Trial:
         if not resumed:
             change.known = sorted({*map(undo.key, undo.new_findings(result, ()))})
             saved = result.of("save")
-            change.with_objects = sorted(host for host in saved if saved[host]["has_objects"])
+            # The first control plane host comes first: it has the manifests that identify Kubespray's objects.
+            servers = self._cluster.get("control_plane", ())
+            change.with_objects = [
+                host for host in servers if saved.get(host, {}).get("has_objects")
+            ]
             undo.keep_baseline(folder)
         return 0
-
-    def _tags(self) -> set[str]:
-        """Return the tags of all the step's Kubespray runs, or an empty set if one of them is a full run."""
-        runs = [each for each in self._commands if each[0] in (KUBESPRAY, DEPLOY)]
-        if any("--tags" not in each for each in runs):
-            return set()
-        return {tag for each in runs for tag in each[each.index("--tags") + 1].split(",")}
 
     def _waves(self, command: InWaves) -> list[list[str]]:
         # Do not use waves when repairing an unhealthy cluster: Kubespray would wait in vain for a host that only a
@@ -177,6 +171,8 @@ class Trial:
         }
         if command[0] in (KUBESPRAY, DEPLOY):
             request["shown"] = self._to_show()
+        if self._cluster.get("is_coupled") and not wording.why_final(self._step):
+            request.update(self._pacing(command))
         if is_wave:
             request.update(self._after_wave(hosts, _drains(command)))
             change.drained = [*dict.fromkeys((*change.drained, *request["drained"]))]
@@ -186,6 +182,14 @@ class Trial:
         is_checked = is_wave or command[0] in CHECKS
         is_worse = is_checked and undo.new_findings(self._last, change.known)
         return self._last.code or int(bool(is_worse or self._last.of("watch")))
+
+    def _pacing(self, command: Command) -> dict[str, Any]:
+        """Return where to pace the rollouts before a command, and where to end that before or after it."""
+        first = self._change.with_objects[:1]
+        # The last command may be a check alone, which must find the DaemonSets as Kubespray has left them.
+        if command[0] in CHECKS:
+            return {"unpaced_before": first}
+        return {"paced": first, "unpaced_after": first if command == self._commands[-1] else []}
 
     def _after_wave(self, hosts: Sequence[str], may_drain: bool) -> dict[str, Any]:
         paths = [*self._checkpoints_of(hosts)] if may_drain else []

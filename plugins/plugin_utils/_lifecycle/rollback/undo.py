@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 from ..._checks.commands import playbook
 from ..._checks.deployed import drift
 from ..._files import private_file
-from ..._files.state import rollback
+from ..._files.state import operation, rollback
 from ..._text.words import some
 from ..context import Execution
 from . import child, wording
@@ -29,6 +29,11 @@ CLUSTER_HOSTS = "k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr"
 _BASELINE = drift.FILE.with_name("hosts.before-change.json")
 
 CORRECT = Fix("Correct the cause or remove the setting.", [playbook("plan", purpose="Then")])
+
+_FINISH = Fix(
+    "The setting counts as applied in part. Remove or correct it: the next plan then applies the inventory's value.",
+    [playbook("plan", purpose="Then")],
+)
 
 
 class Outcome(NamedTuple):
@@ -66,8 +71,11 @@ def key(finding: Mapping[str, Any]) -> str:
     return f"{finding['place']} {finding['id']}"
 
 
-def roll_back(execution: Execution) -> Outcome:
-    """Restore the hosts in reverse order of change, then the API objects, and check the cluster. Safe to repeat."""
+def roll_back(execution: Execution, abandons: bool) -> Outcome:
+    """Restore the hosts in reverse order of change, then the API objects, and check the cluster. Safe to repeat.
+
+    If anything is left of the change, its variables are recorded as attempted. `abandons` ends the operation too.
+    """
     folder = execution.folder
     with rollback.editing(folder) as record:
         change = record.change or rollback.Change()
@@ -84,7 +92,8 @@ def roll_back(execution: Execution) -> Outcome:
     }
     result = child.run(execution.call, [child.ROLLBACK], request)
     hosts, objects = result.of("restore_files"), result.of("restore_objects")
-    lines = wording.restored(hosts, next(iter(objects.values()), {}))
+    restored: Mapping[str, Any] = next(iter(objects.values()), {})
+    lines = wording.restored(hosts, restored)
     missing = [host for host in change.touched if host not in hosts]
     if missing or (change.with_objects and not objects):
         errors = [f"{host}: {text}" for host, text in sorted(result.of("error").items())][:3]
@@ -94,17 +103,25 @@ def roll_back(execution: Execution) -> Outcome:
         )
     if (folder / _BASELINE).exists():
         (folder / _BASELINE).replace(folder / drift.FILE)
+    left = wording.not_restored(hosts, restored)
+    if not change.with_objects:
+        left.append(
+            "Not restored: the API objects, because no API server responded before the change."
+        )
+    if (found := new_findings(result, change.known)) or result.code:
+        left += ["The check after the rollback failed.", *wording.findings(found)]
     with rollback.editing(folder) as record:
         record.change = None
-    lines = lines or ["Nothing had changed yet."]
-    if (found := new_findings(result, change.known)) or result.code:
-        return Outcome(
-            "ROLLED BACK, BUT UNHEALTHY",
-            [*lines, "The check after the rollback failed.", *wording.findings(found)],
-            Fix("The cause may be something other than this change.", [playbook("verify")]),
-        )
+        if left:
+            record.attempted = sorted({*record.attempted, *change.names})
+    if abandons or left:
+        operation.abandon(folder)
+    if left:
+        return Outcome("PARTLY ROLLED BACK", [*lines, *left], _FINISH)
     state = "is as unhealthy as before the change" if change.known else "passed its checks again"
-    return Outcome("ROLLED BACK", [*lines, f"The cluster {state}."])
+    return Outcome(
+        "ROLLED BACK", [*(lines or ["Nothing had changed yet."]), f"The cluster {state}."]
+    )
 
 
 def _resume(folder: Path) -> Fix:

@@ -16,6 +16,7 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._rollback import exits
 
 from ..._text.lines import counted
+from ..._text.outside import printable
 from ..._text.secrets import HIDDEN
 from ..._text.words import some
 from ..step import Step
@@ -112,13 +113,24 @@ def restored(hosts: Mapping[str, Any], objects: Mapping[str, Any]) -> list[str]:
         lines.append(f"Restarted: {some(restarted, 5)}.")
     if objects.get("objects"):
         lines.append(f"Restored in the cluster: {some(map(_named, objects['objects']))}.")
+    return lines
+
+
+def not_restored(hosts: Mapping[str, Any], objects: Mapping[str, Any]) -> list[str]:
+    """Describe what has changed but was not restored, from the same reports."""
+    left = {
+        host: each["not_restored"] for host, each in sorted(hosts.items()) if each["not_restored"]
+    }
+    paths = sorted({printable(path) for each in left.values() for path in each})
+    lines = [f"Changed on {some(left)}, and not restored: {some(paths, 5)}."] if left else []
     if objects.get("kept"):
         lines.append(
-            f"New, and kept because they may hold data: {some(map(_named, objects['kept']))}."
+            "Not restored in the cluster, because they may hold data or somebody else's change: "
+            f"{some(map(_named, objects['kept']), 5)}."
         )
     return lines
 
 
 def _named(target: str) -> str:
     kind, _slash, rest = target.partition("/")
-    return f"{kind.partition('.')[0]} {rest.rpartition('/')[2]}"
+    return printable(f"{kind.partition('.')[0]} {rest.rpartition('/')[2]}")

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ..._files.state import operation, rollback
+from ..._files.state import rollback
 from ..._text.fixes import Caution
 from ..._text.words import some
 from ..context import Execution, RunContext
@@ -62,13 +62,11 @@ class Rollback(Step):
         change = rollback.read(execution.folder).change
         if change is None:
             return 0
-        outcome = undo.roll_back(execution)
+        outcome = undo.roll_back(execution, abandons=not self.is_requested)
         lines = [*wording.settings(change.settings), *change.cause, *outcome.lines]
         if self.is_requested and not outcome.fix:
             execution.say(f"\n{undo.described(f'{outcome.headline}.', lines, '')}")
             return 0
-        if not outcome.fix:
-            operation.abandon(execution.folder)
         raise StepError(undo.described(f"{outcome.headline}.", lines, outcome.fix or undo.CORRECT))
 
     def advice(self) -> str:

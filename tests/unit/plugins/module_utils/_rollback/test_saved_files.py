@@ -10,8 +10,8 @@ import os
 import stat
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._rollback import difference
-from ansible_collections.k8n.cluster.plugins.module_utils._rollback.store import KEPT, Store
+from ansible_collections.k8n.cluster.plugins.module_utils._rollback import difference, sysctls
+from ansible_collections.k8n.cluster.plugins.module_utils._rollback.store import KEPT, TREE, Store
 
 
 @pytest.fixture
@@ -113,3 +113,56 @@ def test_difference_of_objects_shows_a_config_map_but_not_a_secret():
         ("+", "new"),
     ]
     assert hidden == {"path": "secret", "entries": []}
+
+
+def test_whole_directory_is_restored_with_hidden_files_and_without_following_links(etc):
+    (etc / "ssl").mkdir()
+    (etc / "ssl/.key").write_text("old")
+    (etc / "pki").symlink_to("ssl")
+    store = Store("1", etc.parent / "copies")
+    store.save([f"{etc}{TREE}"])
+    (etc / "ssl/.key").write_text("new")
+    (etc / "ssl/new.crt").write_text("new")
+    (etc / "a.conf.123.2027-01-01@00:00:00~").write_text("Ansible's backup")
+    assert store.changed() == [f"{etc}/ssl/.key", f"{etc}/ssl/new.crt"]
+    store.restore(store.changed())
+    assert {path.name: path.read_text() for path in (etc / "pki").iterdir()} == {".key": "old"}
+
+
+def test_watched_and_large_files_are_reported_but_never_restored(etc):
+    large = etc / "backup.conf"
+    large.write_bytes(bytes(2**24 + 1))
+    (etc / "passwd").write_text("root\n")
+    store = Store("1", etc.parent / "copies")
+    store.save([f"{etc}/*.conf"], [f"{etc}{TREE}"])
+    assert store.changed_without_copy() == []
+    for name in ("backup.conf", "passwd", "group", "a.conf", "new.conf"):
+        (etc / name).write_text("changed\n")
+    store.restore(store.changed())
+    assert store.changed_without_copy() == [str(large), f"{etc}/group", f"{etc}/passwd"]
+    assert large.read_text() == (etc / "passwd").read_text() == "changed\n"
+
+
+def test_copies_of_release_0_5_0_are_restored_and_do_not_count_as_complete(etc):
+    store = saved(etc)
+    old = {key: value for key, value in store.read().items() if key not in ("watched", "stamps")}
+    store.write("files.json", {**old, "version": 1, "sysctls": {}})
+    (etc / "a.conf").write_text("limit: 2\n")
+    store.restore(store.changed())
+    assert (etc / "a.conf").read_text() == "limit: 1\n"
+    assert store.changed_without_copy()
+
+
+def test_only_the_sysctls_of_a_changed_file_get_their_saved_values(tmp_path):
+    root, file = tmp_path / "sys", tmp_path / "99.conf"
+    (root / "vm").mkdir(parents=True)
+    names = ("swappiness", "other")
+    for name in names:
+        (root / "vm" / name).write_text("60\n")
+    before = sysctls.read(str(root))
+    for name in names:
+        (root / "vm" / name).write_text("1\n")
+    file.write_text("# vm.other = 1\nvm.swappiness=1\nvm.missing = 1\n")
+    named = sysctls.named_in([file, None], str(root))
+    assert sysctls.restore(before, named) == [f"{root}/vm/swappiness"]
+    assert [(root / "vm" / name).read_text() for name in names] == ["60\n", "1\n"]

@@ -62,15 +62,10 @@ def advice(found):
     return yaml.safe_load("\n".join(found.lines).partition("those hosts:\n")[2]) or {}
 
 
-def test_manifests_of_kubeadm_have_no_edits_and_count_as_checked():
+def test_manifests_of_kubeadm_have_no_edits():
     texts = {path: text for name in json.loads(PODS) for path, text in manifest(name).items()}
     found = find(texts, KUBEADM, etcd_deployment_type="kubeadm")
     assert len(texts) == 4 and not found.lines
-    roles = manual_edits.Roles(history({}, {}).root)
-    values = manual_edits.Predictor(roles, history({}, {}).values("one")).values
-    templates = manual_edits.Templates(roles.index, values)
-    assert API in templates.compared(texts)
-    assert API not in templates.compared({}) | templates.compared({API: "- not a pod"})
 
 
 @pytest.mark.parametrize(
@@ -194,18 +189,6 @@ def test_file_that_depends_on_facts_or_generated_secrets_is_not_read():
     (group,) = manual_edits.files_to_read(history(given, given))
     assert {API, "/etc/kubernetes/kubescheduler-config.yaml"} <= {*group["paths"]}
     assert not [path for path in group["paths"] if "encryption" in path or "docker-options" in path]
-
-
-def test_written_file_is_listed_unless_it_was_compared():
-    steps, unit = [Settings((), "cluster", tags="kubelet")], "/etc/systemd/system/kubelet.service"
-    assert find({}, steps).unchecked[1:] == [f"   {unit}, /usr/local/bin/kubelet"]
-    assert find({unit: "[Unit]"}, steps).unchecked[1:] == ["   /usr/local/bin/kubelet"]
-
-
-def test_list_for_a_full_run_is_brief():
-    lines = find({}, None).unchecked
-    assert len(lines) < 12
-    assert "/etc/resolv.conf" in str(lines) and "API objects" in " ".join(map(str.strip, lines))
 
 
 def test_probe_tells_a_missing_file_from_one_that_it_cannot_read(tmp_path):

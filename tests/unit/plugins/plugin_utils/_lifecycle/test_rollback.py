@@ -38,12 +38,15 @@ class Cluster:
         self.broken, self.crashes, self.before, self.down = broken, crashes, [*before], down
         self.survey = {"hosts": HOSTS, "control_plane": HOSTS[:2], "etcd": HOSTS[:2], **survey}
         self.changed, self.waves, self.names, self.output = set(), [], set(), []
+        # What a rollback leaves: files without a copy, objects that it keeps, and findings.
+        self.left, self.requests = {"not_restored": [], "kept": [], "findings": []}, []
 
     def call(self, words):
         if not words[0].startswith("k8n.cluster.__internal"):
             return 0
         request = json.loads(Path(words[-1][1:]).read_text())[child.REQUEST]
         self.names.add(request["name"])
+        self.requests.append(request)
 
         def report(kind, host, found):
             child.report(request["reports"], kind, host, found)
@@ -60,8 +63,11 @@ class Cluster:
                 return 143
         for host in {*request.get("restored", ())} - {*self.down}:
             self.changed.discard(host)
-            report("restore_files", host, {"files": ["/etc/kubelet.env"], "restarted": ["kubelet"]})
-            report("restore_objects", "c1", {"objects": [], "kept": []})
+            report(
+                "restore_files", host, {"files": ["/etc/a"], "restarted": ["kubelet"], **self.left}
+            )
+            report("restore_objects", "c1", {"objects": [], **self.left})
+            self.before += self.left["findings"]
         is_verify = request.get("playbook") == "k8n.cluster.verify"
         if request.get("gated") or is_verify:
             found = [*self.before, *([FINDING] if self.broken in self.changed else [])]
@@ -91,6 +97,36 @@ def test_failure_stops_the_waves_and_restores_every_changed_host(tmp_path, broke
     assert (cause if crashes else "No pod starts.") in cluster.output[-1]
     assert "ROLLED BACK.\n" in cluster.output[-1]
     assert (rollback.read(tmp_path), operation.read(tmp_path).started) == (rollback.Record(), 0)
+
+
+@pytest.mark.parametrize(
+    ("left", "shown"),
+    [
+        (
+            {"not_restored": ["/etc/dnf/dnf.conf"]},
+            "Changed on w1, and not restored: /etc/dnf/dnf.conf.",
+        ),
+        ({"kept": ["Namespace/kube-system/argocd"]}, "Namespace argocd"),
+        ({"findings": [FINDING]}, "The check after the rollback failed."),
+    ],
+)
+def test_change_that_is_not_undone_completely_stays_attempted(tmp_path, left, shown):
+    cluster = Cluster("w1")
+    cluster.left.update(left)
+    assert cluster.apply(tmp_path)
+    assert "PARTLY ROLLED BACK.\n" in cluster.output[-1]
+    assert shown in cluster.output[-1]
+    assert rollback.read(tmp_path) == rollback.Record(["kubelet_max_pods"])
+    assert not operation.read(tmp_path).started
+
+
+def test_baseline_has_the_workload_test_and_only_an_add_ons_rollout_is_paced(tmp_path):
+    for is_coupled in (False, True):
+        cluster = Cluster(is_coupled=is_coupled)
+        assert cluster.apply(tmp_path) == 0
+        assert cluster.requests[0]["test"]
+        assert cluster.requests[1].get("paced") == (["c1"] if is_coupled else None)
+        assert cluster.requests[-1].get("unpaced_before") == (["c1"] if is_coupled else None)
 
 
 def test_finding_from_before_the_change_causes_no_rollback(tmp_path):

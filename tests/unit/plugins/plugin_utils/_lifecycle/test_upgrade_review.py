@@ -18,12 +18,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.re
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import (
     manual_edits,
     provenance,
-    systems,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.upgrade import Upgrade
 from ansible_collections.k8n.cluster.tests.unit.kubespray_defaults import chosen
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray
-from test_effects import history
 from test_manual_edits import without_address_filters  # noqa: F401 - an autouse fixture
 
 KUBELET = "/etc/kubernetes/kubelet-config.yaml"
@@ -95,19 +93,3 @@ def test_digest_of_a_list_matches_a_template_that_renders_its_text(text, is_chan
     name = "kube_proxy_nodeport_addresses"
     now = chosen(**{name: f"{{% if true %}}{text}{{% endif %}}"})
     assert (name in now.changed({"one": {name: now.digest([])}})) is is_changed
-
-
-@needs_kubespray
-@pytest.mark.parametrize(
-    ("release", "listed"),
-    [
-        ("ID=debian", False),
-        ('ID="fedora"\nVARIANT_ID=server', True),
-        ("ID=other", True),
-        (None, True),
-    ],
-)
-def test_files_of_other_distributions_are_not_listed(release, listed):
-    observed = {"one": {"files": {systems.OS_RELEASE: release}}}
-    lines = "".join(manual_edits.find(history({}, {}), RECORDED, observed=observed).unchecked)
-    assert ("/etc/dnf" in lines, "/etc/pki" in lines) == (listed, listed)
