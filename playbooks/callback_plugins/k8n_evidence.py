@@ -49,6 +49,9 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_ok(self, result: Any) -> None:
         self._run.succeeded(result)
 
+    def v2_runner_retry(self, result: Any) -> None:
+        self._run.retried(result)
+
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         self._run.failed(result, ignore_errors)
         if not ignore_errors:

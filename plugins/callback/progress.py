@@ -243,6 +243,7 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_retry(self, result: Any) -> None:
         self._run.retried(result, self.host_label(result))
+        self._failed.retried(result)
         self._write("v2_runner_retry", result)
 
     def v2_runner_on_async_poll(self, result: Any) -> None:

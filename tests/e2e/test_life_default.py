@@ -47,6 +47,8 @@ STAGES = [
     Stage(settings.leftover_objects),
     Stage(settings.narrow_settings),
     Stage(rollback.bad_api_server_setting),
+    Stage(rollback.bad_runtime_spec),
+    Stage(rollback.bad_flannel_setting),
     Stage(settings.feature_gate_and_addon),
     Stage(guards.guards),
     Stage(verification.workload_test),

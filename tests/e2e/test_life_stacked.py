@@ -34,7 +34,7 @@ STAGES = [
     Stage(bad_values.bad_controller_manager_setting),
     Stage(bad_values.bad_containerd_setting),
     Stage(bad_values.bad_coredns_setting),
-    Stage(bad_values.bad_flannel_setting),
+    Stage(rollback.bad_flannel_setting),
     Stage(bad_values.bad_scheduler_setting),
     Stage(bad_values.bad_etcd_setting),
     Stage(settings.imported_apply),

@@ -31,6 +31,8 @@ cgroup_manager = "cgroupfs"
 events_logger = "file"
 runtime = "runc"
 """
+# The options of every other guest. Preflight mounts an overlay in containerd's directory, which fails on an overlay.
+_FOR_CHECKS = ("--cap-add", "SYS_ADMIN,NET_ADMIN,NET_RAW", "--volume", "/var/lib/containerd")
 # Extra podman options for a guest that runs Kubernetes. Pods need their own mounts, devices and cgroups. The volumes
 # keep these directories off the container's overlayfs, which cannot be nested.
 FOR_KUBERNETES = (
@@ -155,7 +157,7 @@ def debian(release: str, name: str, *options: str) -> str:
 def create(lab: Lab, guest: Guest, image: str) -> None:
     """Create a blank guest without starting it."""
     name = lab.container(guest)
-    rights = FOR_KUBERNETES if guest.kubernetes else ("--cap-add", "SYS_ADMIN,NET_ADMIN,NET_RAW")
+    rights = FOR_KUBERNETES if guest.kubernetes else _FOR_CHECKS
     script = SHARED_MOUNTS + (CGROUP_V1_INIT if _cgroup_v1() else "exec /sbin/init")
     init = ("sh", "-c", script) if guest.kubernetes else ("/sbin/init",)
     podman(

@@ -28,6 +28,9 @@ for stream in '0 stdin' '1 stdout' '2 stderr'; do ln -s "/proc/self/fd/${stream%
 mount -t tmpfs -o mode=1777 tmpfs "$root/dev/shm"
 mount -t tmpfs -o mode=755 tmpfs "$root/run"
 mkdir -p "$root/run/sshd" "$root/run/lock"
+# Preflight mounts an overlay in containerd's directory, which fails on an overlay.
+mkdir -p "$folder/images" "$root/var/lib/containerd"
+mount --bind "$folder/images" "$root/var/lib/containerd"
 hostname "$name"
 cd "$root"
 mkdir -p .old

@@ -14,5 +14,6 @@
 
 - name: Read Kubespray's host requirements
   k8n.cluster.__internal.kubespray.kubespray_settings:
+    rehearse: true
   register: __k8n_settings
   run_once: true

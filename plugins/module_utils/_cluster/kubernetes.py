@@ -13,11 +13,12 @@ import os
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Callable, Mapping, Tuple
+from typing import Any, Callable, Mapping, Sequence, Tuple
+from urllib.parse import quote
 
 from .._host import control_plane
 from .._host.files import text
-from . import daemonsets, nodes, pods, policies, static_pod, webhooks
+from . import daemonsets, nodes, pods, policies, static_pod, webhooks, workloads
 from .ask import AskError, ask, ask_all, ask_pages
 
 # The API path of a list, and a function that extracts the needed fields from each item.
@@ -41,7 +42,7 @@ _LISTS: dict[str, Listing] = {
 }
 # The result keys that are derived from API responses.
 _KEYS = (
-    "version", "nodes", "pods", "daemonsets", "dns_replicas", "budgets", "dns_policies", "webhooks",
+    "version", "nodes", "pods", "daemonsets", "dns_replicas", "budgets", "dns_policies", "webhooks", "workloads",
 )  # fmt: skip
 
 
@@ -74,10 +75,10 @@ class Places:
         return [*self.command, f"--request-timeout={max(1, int(timeout * 0.8))}s", "get", "--raw"]
 
 
-def collect(places: Places, timeout: float) -> dict[str, Any]:
+def collect(places: Places, timeout: float, namespaces: Sequence[str] = ()) -> dict[str, Any]:
     """Query the API server. A query that fails is None, with the reason under "errors".
 
-    `timeout` is in seconds per request.
+    `timeout` is in seconds per request. `namespaces` are those of the add-ons outside kube-system.
     """
     missing = [path for path in (places.kubectl, places.kubeconfig) if not os.path.exists(path)]
     nothing: dict[str, Any] = {
@@ -106,7 +107,22 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
     def listed(path: str, keep: Callable[[Any], Any]) -> Callable[[], Any]:
         return lambda: ask_pages(base, path, keep, timeout)
 
-    answers = ask_all({name: listed(*listing) for name, listing in _LISTS.items()})
+    def of_all(paths: Sequence[str], keep: Callable[[Any], Any]) -> Callable[[], Any]:
+        return lambda: {"items": [each for path in paths for each in listed(path, keep)()["items"]]}
+
+    quoted = [quote(each, safe="") for each in namespaces]
+    apps = [
+        f"/apis/apps/v1/namespaces/{each}/{kind}"
+        for each in ("kube-system", *quoted)
+        for kind in ("daemonsets", "deployments")
+    ]
+    answers = ask_all(
+        {
+            **{name: listed(*listing) for name, listing in _LISTS.items()},
+            "addon_pods": of_all([f"/api/v1/namespaces/{each}/pods" for each in quoted], pods.keep),
+            "workloads": of_all(apps, workloads.summary),
+        }
+    )
 
     def service(namespace: str, name: str) -> Any:
         try:
@@ -140,7 +156,11 @@ def _made(
 
     return {
         "nodes": lambda: nodes.nodes(*needs("nodes")),
-        "pods": lambda: pods.pods(needs("pods")[0], time.time()),
+        "pods": lambda: pods.pods(
+            {"items": [pod for each in needs("pods", "addon_pods") for pod in each["items"]]},
+            time.time(),
+        ),
+        "workloads": lambda: needs("workloads")[0]["items"],
         "daemonsets": lacking,
         "dns_replicas": lambda: _replicas(*needs("deployments")),
         "budgets": lambda: policies.budgets(*needs("budgets")),

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Analyze the kube-system PodList: find unhealthy pods, and count the cluster DNS pods."""
+"""Analyze the pods of kube-system and the add-ons: find unhealthy pods, and count the cluster DNS pods."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ _STARTING_SECONDS = 60
 def keep(pod: Any) -> dict[str, Any]:
     """Return a copy of a pod with only the needed fields, dropping volumes and env, which may hold secrets."""
     metadata, spec, status = pod["metadata"], pod.get("spec") or {}, pod["status"]
-    wanted = ("name", "labels", "ownerReferences", "deletionTimestamp")
+    wanted = ("name", "namespace", "labels", "ownerReferences", "deletionTimestamp")
     return {
         "metadata": {key: metadata[key] for key in wanted if key in metadata},
         "spec": {"nodeName": spec.get("nodeName") or _target_node(spec)},
@@ -95,6 +95,7 @@ def pods(answer: Any, now: float) -> dict[str, Any]:
         "count": len(items),
         "not_well": not_well,
         "more": 0,
+        "mirrors": [pod["metadata"]["name"] for pod in items if _is_mirror(pod)],
         "dns": {"count": len(dns), "ready": sum(_is_ready(pod) for pod in dns)},
     }
 
@@ -103,6 +104,10 @@ def owned(answer: Any) -> set[Workload]:
     """Return the workloads that have a pod. A DaemonSet has one entry for each node that runs its pod."""
     there = (None if is_gone(pod) else workload(pod) for pod in answer["items"])
     return {each for each in there if each is not None}
+
+
+def _is_mirror(pod: Any) -> bool:
+    return any(each["kind"] == "Node" for each in pod["metadata"].get("ownerReferences") or ())
 
 
 def _label(pod: Any) -> str:
@@ -120,12 +125,14 @@ def _pod(pod: Any, alive: Collection[Workload | None], now: float) -> dict[str, 
         {"state": "", "why": "", "image": ""} if _can_be_ignored(pod, alive) else _state(pod, now)
     )
     starting = found["state"] in _STARTING_STATES and _has_just_started(pod["status"], now)
+    namespace = pod["metadata"].get("namespace", "kube-system")
     return {
         "name": pod["metadata"]["name"],
         "node": pod.get("spec", {}).get("nodeName", ""),
         **{key: text[:_MAX_TEXT] for key, text in found.items()},
         **_failing_container(pod["status"], now),
         **({"starting": True} if starting else {}),
+        **({} if namespace == "kube-system" else {"namespace": namespace}),
     }
 
 

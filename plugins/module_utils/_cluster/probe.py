@@ -13,9 +13,10 @@ import os
 import time
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from typing import Any, Callable, TypeVar
+from pathlib import Path
+from typing import Any, Callable, Sequence, TypeVar
 
-from .._host import failures
+from .._host import failures, processes
 from .._host.control_plane import ETCD_ENV
 from . import (
     certificates,
@@ -34,6 +35,7 @@ from . import (
     stored_versions,
     sysctl,
     system_objects,
+    system_pods,
     trial_load,
 )
 from .ask import ask_all
@@ -42,6 +44,7 @@ T = TypeVar("T")
 
 _DNS_SECONDS = 2.0
 _PAUSE_SECONDS = 3.0
+_ETCD_START_SECONDS = 45
 # The keys of the result. "clock" is the host's own time at the start of the probe.
 PARTS = (
     "etcd",
@@ -61,6 +64,8 @@ PARTS = (
     "config_maps",
     "stored_versions",
     "objects",
+    "log_errors",
+    "static_pods",
     "failures",
 )
 
@@ -82,6 +87,7 @@ class Wanted:
     bin_dir: str
     kube_config_dir: str
     kube_cert_dir: str
+    namespaces: Sequence[str] = ()
 
 
 def collect(wanted: Wanted) -> dict[str, Any]:
@@ -106,11 +112,11 @@ def collect(wanted: Wanted) -> dict[str, Any]:
             certificates=f"{wanted.kube_cert_dir}/etcd",
             manifest=f"{wanted.kube_config_dir}/manifests/etcd.yaml",
         )
-        parts["etcd"] = lambda: etcd.collect(places, wanted.timeout)
+        parts["etcd"] = lambda: _etcd(places, wanted.timeout)
     if wanted.control_plane:
         there = kubernetes.Places.of(vars(wanted))
         parts["kubernetes"] = lambda: settle(
-            lambda: kubernetes.collect(there, wanted.timeout), _is_settled, wait
+            lambda: kubernetes.collect(there, wanted.timeout, wanted.namespaces), _is_settled, wait
         )
         if os.path.exists(there.kubectl) and os.path.exists(there.kubeconfig):
             parts["config_maps"] = lambda: _config_maps(there, wanted.timeout)
@@ -121,6 +127,10 @@ def collect(wanted: Wanted) -> dict[str, Any]:
             )
     if wanted.node:
         parts["pause_image"] = lambda: images.pause_image(
+            f"{wanted.bin_dir}/crictl", wanted.timeout
+        )
+        parts["log_errors"] = system_pods.lasting_errors
+        parts["static_pods"] = lambda: system_pods.static(
             f"{wanted.bin_dir}/crictl", wanted.timeout
         )
         config = f"{wanted.kube_config_dir}/kubelet-config.yaml"
@@ -152,6 +162,27 @@ def settle(ask: Callable[[], T], is_settled: Callable[[T], bool], seconds: float
         if is_settled(found) or time.monotonic() + _PAUSE_SECONDS > deadline:
             return found
         time.sleep(_PAUSE_SECONDS)
+
+
+def _etcd(places: etcd.Places, timeout: float) -> dict[str, Any]:
+    """Query this host's member, and give one that is only starting the time to join its peers."""
+    proc = Path("/proc")
+    ages = (processes.seconds(pid, proc) for pid, _line in processes.commands("etcd", proc))
+    left = _ETCD_START_SECONDS - min(
+        (age for age in ages if age is not None), default=_ETCD_START_SECONDS
+    )
+    answers = []
+
+    def query() -> dict[str, Any]:
+        answers.append(etcd.collect(places, timeout))
+        return answers[-1]
+
+    def has_started(found: dict[str, Any]) -> bool:
+        is_starting = found["configured"] and found["service"] in ("activating", "active", None)
+        return not is_starting or (found["status"] or {}).get("leader", "0") != "0"
+
+    found = settle(query, has_started, left)
+    return {**found, "has_just_started": True} if answers[1:] and has_started(found) else found
 
 
 def _is_settled(found: dict[str, Any]) -> bool:

@@ -76,9 +76,12 @@ def message(line: str) -> str:
 
 
 def most_relevant(lines: list[str]) -> str:
-    """Pick the line that best explains an exit: the last one of the highest severity, or else the last plain one."""
+    """Pick the line that best explains an exit: the last one of the highest severity, or else a plain last line.
+
+    A plain line that the program outlived, such as a deprecation notice, explains nothing.
+    """
     for severity in _SEVERITIES:
         if found := next(filter(severity.search, reversed(lines)), None):
             return found
-    others = [line for line in lines if not line[1:5].isdigit()]
-    return others[-1] if others else ""
+    last = "".join(lines[-1:])
+    return "" if last[1:5].isdigit() or last.startswith("{") else last

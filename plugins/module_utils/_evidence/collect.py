@@ -9,7 +9,6 @@
 
 from __future__ import annotations
 
-import glob
 import os
 import re
 import threading
@@ -17,7 +16,7 @@ import time
 from functools import partial
 from typing import Any, Callable, Dict, Iterable, Iterator
 
-from .._cluster import pods, static_pod, system_objects
+from .._cluster import pods, system_objects
 from .._cluster.ask import BARE, AskError, ask, read
 from .._cluster.observation import Host
 from .._host import failures
@@ -25,9 +24,10 @@ from .._rollback import exits
 from . import logs
 
 Record = Dict[str, Any]
-# The kinds of records, from the most to the least conclusive. UNREAD names a source that could not be read.
-DISK, EXIT, EVENT, EDIT, FIREWALL, ERROR, KERNEL, UNREAD = KINDS = (
-    "disk", "exit", "event", "edit", "firewall", "error", "kernel", "unread",
+# The kinds of records, from the most to the least conclusive. OLD is an error that began before the failed run, and
+# UNREAD names a source that could not be read.
+DISK, EXIT, EVENT, EDIT, FIREWALL, ERROR, KERNEL, OLD, UNREAD = KINDS = (
+    "disk", "exit", "event", "edit", "firewall", "error", "kernel", "old", "unread",
 )  # fmt: skip
 _DEADLINE_SECONDS, _TIMEOUT_SECONDS, _WINDOW_SECONDS = 8.0, 5.0, 600
 _MAX_PER_SOURCE = 20
@@ -36,7 +36,6 @@ _DIRECTORIES = (
     "/var/lib/docker", "/var/lib/etcd", "/var/lib/kubelet", "/var/log", "/var/log/pods",
 )  # fmt: skip
 _FULL_BYTES, _FULL_SHARE = 2**29, 0.05
-_POD_LOGS = "/var/log/pods/kube-system_*/*/*.log"
 # The reasons of events that only repeat a pod's state.
 _DERIVED = ("BackOff", "NodeNotReady", "DNSConfigForming")
 _DROPPED = re.compile(
@@ -47,18 +46,22 @@ _DROPPED = re.compile(
 _JOINED = "/var/lib/kubelet/config.yaml"
 
 
-def collect(host: Host) -> list[Record]:
-    """Read all sources concurrently, and return what they have found by the deadline."""
+def collect(host: Host, seconds: float = 0) -> list[Record]:
+    """Read all sources concurrently, and return what they have found by the deadline.
+
+    `seconds` is the age of the run that has failed, or 0 if there is none.
+    """
     now = time.time()
+    began = now - seconds if seconds else 0
     sources: dict[str, Callable[[], Iterable[Record]]] = {
         "the disks": partial(_disks, host),
-        "the systemd units": partial(_units, now),
+        "the systemd units": partial(_units, now, began),
         "the containers": partial(_exited_containers, host),
-        "the pod logs": partial(_pod_logs, now),
+        "the pod logs": partial(_pod_logs, now, began),
         "the events": partial(_events, host, now),
         "the API objects": partial(_edits, host),
         "the firewall": _firewall,
-        "the kernel log": partial(_kernel, now),
+        "the kernel log": partial(_kernel, now, began),
     }
     found = {name: [_record(UNREAD, "", name, "no response in time")] for name in sources}
 
@@ -109,8 +112,16 @@ def _disks(host: Host) -> Iterator[Record]:
             yield _record(DISK, "disk", path, text)
 
 
-def _units(now: float) -> Iterator[Record]:
-    since = f"--since=@{now - _WINDOW_SECONDS:.0f}"
+def _errors(
+    component: str, source: str, entries: Iterable[logs.Entry], now: float, began: float
+) -> Iterator[Record]:
+    for each in logs.current_errors(entries, now, began):
+        kind = OLD if each.first < began else ERROR
+        yield _record(kind, component, source, each.line, each.persists)
+
+
+def _units(now: float, began: float) -> Iterator[Record]:
+    since = f"--since=@{(began or now) - _WINDOW_SECONDS:.0f}"
     for name, state in exits.units().items():
         if name == "kubelet" and not os.path.exists(_JOINED):
             continue
@@ -121,15 +132,14 @@ def _units(now: float) -> Iterator[Record]:
             source = f"{name}.service exited with status {state.get('ExecMainStatus')}"
             yield _record(EXIT, name, source, error or "its journal has no error")
         elif state.get("ActiveState") != "inactive":
-            for line, persists in logs.current_errors(logs.journal(unit, since), now):
-                yield _record(ERROR, name, f"{name}.service", line, persists)
+            yield from _errors(name, f"{name}.service", logs.journal(unit, since), now, began)
     listed = read(["systemctl", "--failed", "--plain", "--no-legend"], _TIMEOUT_SECONDS)
     for unit in [line.split()[0] for line in listed.splitlines() if line.strip()][:5]:
         name = unit.rpartition(".")[0]
-        if name not in exits.UNITS and (
-            error := logs.last_error(logs.journal("--unit", unit, since))
-        ):
-            yield _record(ERROR, name, f"{unit} failed", error)
+        entries = [] if name in exits.UNITS else logs.journal("--unit", unit, since)
+        if error := logs.last_error(entries):
+            is_old = max(each.at for each in entries) < began
+            yield _record(OLD if is_old else ERROR, name, f"{unit} failed", error)
 
 
 def _exited_containers(host: Host) -> Iterator[Record]:
@@ -141,17 +151,9 @@ def _exited_containers(host: Host) -> Iterator[Record]:
         yield _record(EXIT, each.name, source, error or "its log is empty")
 
 
-def _pod_logs(now: float) -> Iterator[Record]:
-    """Yield the current errors in the logs of kube-system. This reads files, so it needs no container runtime."""
-    by_container: dict[str, list[str]] = {}
-    for path in sorted(glob.glob(_POD_LOGS), key=static_pod.modified):
-        if static_pod.modified(path) > now - logs.CURRENT_SECONDS:
-            by_container.setdefault(os.path.dirname(path), []).append(path)
-    for directory, paths in by_container.items():
-        pod, name = directory.split("/")[-2].split("_")[1], os.path.basename(directory)
-        entries = [each for path in paths[-2:] for each in logs.container(path)]
-        for line, persists in logs.current_errors(entries, now):
-            yield _record(ERROR, name, f"log of pod {pod}", line, persists)
+def _pod_logs(now: float, began: float) -> Iterator[Record]:
+    for pod, name, entries in logs.of_system_pods(now):
+        yield from _errors(name, f"log of pod {pod}", entries, now, began)
 
 
 def _events(host: Host, now: float) -> Iterator[Record]:
@@ -228,7 +230,7 @@ def _firewall() -> Iterator[Record]:
             yield _record(FIREWALL, "firewall", "a firewall rule", text)
 
 
-def _kernel(now: float) -> Iterator[Record]:
+def _kernel(now: float, began: float) -> Iterator[Record]:
     entries = logs.journal("--dmesg", "--priority=err", f"--since=@{now - _WINDOW_SECONDS:.0f}")
-    distinct = {logs.pattern(each.text): each.text for each in entries}
+    distinct = {logs.pattern(each.text): each.text for each in entries if each.at >= began}
     return (_record(KERNEL, "kernel", "kernel log", line) for line in [*distinct.values()][-3:])

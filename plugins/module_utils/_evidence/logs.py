@@ -10,7 +10,9 @@
 from __future__ import annotations
 
 import calendar
+import glob
 import json
+import os
 import re
 from typing import Any, Iterable, Iterator, NamedTuple
 
@@ -22,6 +24,8 @@ CURRENT_SECONDS = 75
 MAX_LINE = 1000
 # An error persists if it was logged over this long. A short burst is usually a race that has resolved itself.
 _PERSISTS_SECONDS = 8
+# A component repeats some warnings at each start, so fewer than this many show nothing.
+_LEAST_WARNINGS = 3
 _MAX_ERRORS, _TIMEOUT_SECONDS, _MAX_OUTPUT = 3, 6.0, 2**22
 _ERROR = re.compile(
     r'^([EF]\d{4} |[Ee]rror\b|panic|fatal)|"level":"(error|fatal|panic)"|level=(error|fatal)'
@@ -43,6 +47,7 @@ _VARYING = re.compile(r"[0-9a-f-]{12,}|\d+")
 # The further lines of a message have no time.
 _JOURNAL = re.compile(r"(?:(\d+)\.\d+ \S+ [^:]+: )?(.*)")
 _STAMP = re.compile(r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)[.\d]*(?:([+-])(\d\d):(\d\d))?")
+_POD_LOGS = "/var/log/pods/kube-system_*/*/*.log"
 _ETCD_NOISE = ("level", "ts", "caller", "logger", "msg", "stacktrace")
 
 
@@ -53,11 +58,28 @@ class Entry(NamedTuple):
     text: str
 
 
+class Error(NamedTuple):
+    """An error that still occurs. `first` and `last` are the times of its first and last line in the log."""
+
+    line: str
+    first: float
+    last: float
+    times: int
+    is_warning: bool
+
+    @property
+    def persists(self) -> bool:
+        return self.last - self.first >= _PERSISTS_SECONDS
+
+
 def journal(*filters: str) -> list[Entry]:
     """Return the last entries of the journal that match journalctl's `filters`."""
-    argv = ["journalctl", "-q", "-a", "-o", "short-unix", "-n", "1500", *filters]
+    # Before systemd 254, -n with --since gives the first entries unless the order is reversed.
+    argv = ["journalctl", "-q", "-a", "-o", "short-unix", "--reverse", "-n", "1500", *filters]
     output = run({"kind": "command", "argv": argv}, _TIMEOUT_SECONDS, _MAX_OUTPUT)["stdout"]
-    matches = (_JOURNAL.match(line) for line in output.splitlines() if line.strip())
+    messages = reversed(re.split(r"\n(?=\d)", output))
+    lines = (line for each in messages for line in each.splitlines() if line.strip())
+    matches = map(_JOURNAL.match, lines)
     return [Entry(int(each[1] or 0), " ".join(each[2].split())) for each in matches if each]
 
 
@@ -84,22 +106,50 @@ def last_error(entries: Iterable[Entry]) -> str:
     return plain(static_pod.most_relevant(lines))
 
 
-def current_errors(entries: Iterable[Entry], now: float) -> Iterator[tuple[str, bool]]:
-    """Yield the distinct errors that still occur, each with whether it persists. Persistent errors come first."""
+def current_errors(entries: Iterable[Entry], now: float, since: float = 0) -> list[Error]:
+    """Return the distinct errors that still occur. Those that began after `since` come first, then persistent ones."""
     alike: dict[str, list[Entry]] = {}
     for each in entries:
         if (_ERROR.search(each.text) or _WARNING.search(each.text)) and not _DERIVED.search(
             each.text
         ):
             alike.setdefault(pattern(plain(each.text)), []).append(each)
-    current = [
-        (same[-1], same[-1].at - same[0].at >= _PERSISTS_SECONDS)
+    found = (
+        Error(
+            plain(same[-1].text),
+            same[0].at,
+            same[-1].at,
+            len(same),
+            not _ERROR.search(same[-1].text),
+        )
         for same in alike.values()
-        if same[-1].at > now - CURRENT_SECONDS
+    )
+    current = [
+        each
+        for each in found
+        if each.last > now - CURRENT_SECONDS
+        and (each.times >= _LEAST_WARNINGS or not each.is_warning)
     ]
-    current.sort(key=lambda pair: (not pair[1], not _ERROR.search(pair[0].text), -pair[0].at))
-    for last, persists in current[:_MAX_ERRORS]:
-        yield plain(last.text), persists
+    current.sort(
+        key=lambda each: (each.first < since, not each.persists, each.is_warning, -each.last)
+    )
+    return current[:_MAX_ERRORS]
+
+
+def of_system_pods(
+    now: float, pattern_of_files: str = _POD_LOGS
+) -> Iterator[tuple[str, str, list[Entry]]]:
+    """Yield the pod, the name and the log of each container of kube-system that has logged recently.
+
+    This reads files, so it needs no container runtime.
+    """
+    by_container: dict[str, list[str]] = {}
+    for path in sorted(glob.glob(pattern_of_files), key=static_pod.modified):
+        if static_pod.modified(path) > now - CURRENT_SECONDS:
+            by_container.setdefault(os.path.dirname(path), []).append(path)
+    for directory, paths in by_container.items():
+        pod, name = directory.split("/")[-2].split("_")[1], os.path.basename(directory)
+        yield pod, name, [each for path in paths[-2:] for each in container(path)]
 
 
 def pattern(line: str) -> str:

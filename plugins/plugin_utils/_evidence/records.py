@@ -19,6 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._evidence.collect impo
     EVENT,
     EXIT,
     KINDS,
+    OLD,
     UNREAD,
 )
 from ansible_collections.k8n.cluster.plugins.module_utils._rollback import exits
@@ -135,7 +136,7 @@ def lines(found: Sequence[Evidence], heading: str) -> Iterator[str]:
     if shown := shortlist(found):
         yield heading
         for each in shown:
-            yield f"  {some(each.hosts)}, {each.source}"
+            yield f"  {some(each.hosts)}, {each.source}{' (also before this run)' * (each.kind == OLD)}"
             yield f"  > {each.line}"
     for each in [each for each in found if each.kind == UNREAD][:2]:
         yield f"Could not read {each.source} on {some(each.hosts)}: {printable(each.line, 200)}"

@@ -18,21 +18,22 @@ import re
 import signal
 import subprocess
 import tempfile
+import time
 from collections.abc import Mapping
 from contextlib import suppress
-from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible.errors import AnsibleError
 from ansible.plugins.loader import action_loader
-from ansible_collections.k8n.cluster.plugins.module_utils._evidence.collect import FIREWALL
+from ansible_collections.k8n.cluster.plugins.module_utils._evidence.collect import FIREWALL, OLD
 
 from .._cluster_dir import up
 from .._evidence import masking, records, task
 from .._lifecycle.rollback import child
-from .._progress import failure, quiet
+from .._progress import failure, journal, quiet
+from .._progress.attempts import Attempts
 from .._progress.command import INHERITED
-from .._progress.report import has_rescue
+from .._progress.report import failure_of, has_rescue
 from .._text.outside import printable
 from .._text.words import some
 from . import fix_options, processes, supervisor
@@ -41,7 +42,6 @@ from .parent import Parent
 REQUEST, KIND = "_k8n_evidence", "evidence"
 _PLAYBOOK = "k8n.cluster.__internal.evidence"
 _SECONDS = 17
-_OURS = Path(__file__).resolve().parents[3]
 _DROPPED = (
     "subset",
     "tags",
@@ -54,6 +54,7 @@ _DROPPED = (
     "verbosity",
 )
 _HEADING = "ERRORS ON THE HOSTS, most conclusive first"
+_UNRELATED = "OTHER ERRORS ON THE HOSTS, which may be harmless"
 
 
 class Explanation(NamedTuple):
@@ -68,6 +69,9 @@ class FailedRun:
 
     def __init__(self) -> None:
         self._first: Any = None
+        self._began = time.time()
+        self._attempts = Attempts()
+        self._failure: failure.Failure | None = None
         self._hosts: list[str] = []
         self._gathered: set[str] = set()
         self._typed: Mapping[str, Any] = {}
@@ -87,33 +91,35 @@ class FailedRun:
         if result._task.action.endswith(("setup", "gather_facts")):
             self._gathered.add(result._host.name)
 
+    def retried(self, result: Any) -> None:
+        self._attempts.retried(failure_of(result, result._host.name))
+
     def failed(self, result: Any, is_ignored: bool) -> None:
         path = result._task.get_path() or ""
-        is_ours = _OURS in Path(path).resolve().parents
-        if is_ignored or has_rescue(result._task) or not (is_ours or quiet.of_kubespray(path)):
+        is_ours = quiet.of_collection(path)
+        if is_ignored or not (is_ours or quiet.of_kubespray(path)):
+            return
+        this = self._attempts.with_first(failure_of(result, result._host.name))
+        if this.is_own_fault:
+            journal.pass_own_fault()
+        if has_rescue(result._task):
             return
         # A refusal has its own explanation.
-        if is_ours and _only_refuses(result._task):
+        if is_ours and _only_refuses(result._task) and not this.is_own_fault:
             return
-        self._first = self._first or result
+        self._first, self._failure = self._first or result, self._failure or this
         self._hosts += [str(result._task_fields.get("delegate_to") or ""), result._host.name]
 
     def cause(self, explanation: Explanation) -> str:
         """Describe the first failure of a task on a host for the last screen, or return ""."""
-        if self._first is None:
+        if self._failure is None:
             return ""
-        failed = self._first._task
-        found = failure.Failure(
-            self._first._host.name,
-            printable(failed.get_name()),
-            failed.get_path() or "",
-            failure.said(self._first._result, path=failed.get_path() or ""),
-        )
-        return failure.with_evidence(failure.cause("FAILED", found), explanation.evidence)
+        return failure.with_evidence(failure.cause("FAILED", self._failure), explanation.evidence)
 
     def explain(self) -> Explanation:
         """Read the hosts, and return the explanation. It is empty if no such task has failed."""
-        if self._first is None:
+        # The hosts' logs cannot explain a fault of this collection.
+        if self._failure is None or self._failure.is_own_fault:
             return Explanation()
         try:
             return self._explained(self._first._task, self._first._host)
@@ -130,12 +136,10 @@ class FailedRun:
         error = "\n".join(failure.said(self._first._result))
         named = f"{failed.get_name()} {failed.get_path()} {error}"
         # Errors of running components are common during a deployment, so only those of a named one may be the cause.
-        likely = [each for each in found if each.is_conclusive or _mentions(named, each)]
-        lines = [
-            *records.lines(
-                [*dict.fromkeys((*likely, *(each for each in found if each.persists)))], _HEADING
-            )
-        ]
+        new = (each for each in found if each.kind != OLD)
+        likely = [each for each in new if each.is_conclusive or _mentions(named, each)]
+        shown = dict.fromkeys((*likely, *(each for each in found if each.persists)))
+        lines = [*records.lines([*shown], _HEADING if likely else _UNRELATED)]
         if is_read and (silent := [each for each in hosts if each not in by_host]):
             lines.append(
                 f"Could not read {some(silent)}: unreachable, or no response within {_SECONDS} s."
@@ -156,7 +160,9 @@ class FailedRun:
         with tempfile.TemporaryDirectory(
             dir=processes.run_directory(), ignore_cleanup_errors=True
         ) as reports:
-            request = json.dumps({REQUEST: {"hosts": hosts, "reports": reports}})
+            request = json.dumps(
+                {REQUEST: {"hosts": hosts, "reports": reports, "began": self._began}}
+            )
             argv = [
                 *up.program(program),
                 *options,

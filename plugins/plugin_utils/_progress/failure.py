@@ -10,10 +10,12 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+import re
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import static_pod
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     Fix,
 )
@@ -22,9 +24,9 @@ from .._text.fixes import command_lines
 from .._text.lines import clip, printable, wrapped
 from .._text.mask import Mask
 from .._text.words import some
-from .causes.model import Known
-from .known import explain
-from .quiet import of_kubespray
+from .causes.model import OWN_FAULT, Known
+from .known import OUTSIDE, explain
+from .quiet import of_collection, of_kubespray
 
 INDENT = " " * 8
 # The result keys to show, in this order. The rest of the result is in the log.
@@ -43,6 +45,13 @@ _LABELLED = (
 _NO_TRACEBACK = "(traceback unavailable)"
 # Generic messages that add no information.
 _HEADINGS = frozenset(("Task failed.", "Module failed."))
+# How ansible-core begins the message of a task that raised an error instead of returning a result.
+_RAISED = (
+    "Task failed:", "The conditional check", "The task includes an option", "Unexpected failure", "MODULE FAILURE",
+)  # fmt: skip
+_ORIGIN = re.compile(r"Origin: (/.*)")
+# The last screen has room for about this much of an error.
+_QUOTED_LINES, _QUOTED_CHARACTERS = 3, 240
 _SHORT = frozenset(("cmd", "rc"))
 _HIDDEN = frozenset(
     (
@@ -65,20 +74,44 @@ class Failure:
     rescue: bool = False
     # The address and the user of the SSH connection.
     login: tuple[str, str] = ("HOST", "")
+    # Two failures with a common name here are attempts at the same work.
+    attempt_of: frozenset[str] = frozenset()
+    # The output of the last attempt, if `said` is that of the first.
+    last_attempt: tuple[str, ...] = ()
+    # Whether a task of this collection could not be evaluated or run, as opposed to reporting a failure.
+    has_crashed: bool = False
 
     @property
     def known(self) -> tuple[Known, ...]:
         """The known causes that match this failure."""
-        return explain("\n".join(self.said), self.task, self.path, *self.login)
+        found = explain("\n".join(self.said), self.task, self.path, *self.login)
+        # The host or the connection can make any task crash.
+        is_outside = any(not each.message or each in OUTSIDE for each in found)
+        return (OWN_FAULT,) if self.has_crashed and not is_outside else found
+
+    @property
+    def is_own_fault(self) -> bool:
+        return OWN_FAULT in self.known
+
+
+def is_crash(result: Mapping[str, Any], error: Any) -> bool:
+    """Return whether Ansible itself has failed the task, for an error that is not in the user's variables."""
+    if result.get("timedout") or not str(result.get("msg")).startswith(_RAISED):
+        return False
+    files = [_ORIGIN.match(str(each.formatted_source_context)) for each in _events(error)]
+    return all(of_collection(each[1]) for each in files if each)
+
+
+def _events(error: Any) -> Iterator[Any]:
+    event = getattr(error, "event", None)
+    while event is not None:
+        yield event
+        event = event.chain.event if event.chain else None
 
 
 def causes(error: Any) -> list[str]:
     """Return the chain of messages in the error that ansible-core 2.19 and later attach to a result."""
-    messages = []
-    event = getattr(error, "event", None)
-    while event is not None:
-        messages.append(str(event.msg))
-        event = event.chain.event if event.chain else None
+    messages = (str(event.msg) for event in _events(error))
     return [message for message in messages if message not in _HEADINGS]
 
 
@@ -132,6 +165,9 @@ def full(kind: str, failure: Failure) -> list[str]:
     if failure.path:
         lines.append(f"{INDENT}at {failure.path}")
     lines += [f"{INDENT}{line}" if line else "" for line in failure.said]
+    if failure.last_attempt:
+        lines.append(f"{INDENT}That was the first attempt. The last one failed differently:")
+        lines += [f"{INDENT}{line}" if line else "" for line in failure.last_attempt]
     if failure.rescue:
         lines.append(f"{INDENT}(The block's rescue section runs next.)")
     return lines
@@ -152,8 +188,45 @@ def cause(kind: str, failure: Failure) -> str:
     known = [each for each in failure.known if not each.normal][:1]
     explained = [line for each in known for line in (each.meaning, str(each.fix))]
     # Prefix each output line with "> ", so that text from a host cannot be mistaken for a command that we suggest.
-    quoted = [f"> {line}" for line in failure.said if line]
-    return "\n".join([full(kind, failure)[0], *(explained or quoted)])
+    is_advice = of_collection(failure.path) and not (failure.has_crashed or _sections(failure.said))
+    quoted = [
+        f"> {line}" for line in (failure.said if is_advice else error_lines(failure.said)) if line
+    ]
+    if failure.last_attempt:
+        quoted.append(f"> (last attempt) {error_lines(failure.last_attempt)[-1]}")
+    shown = [*quoted, *explained] if failure.is_own_fault else explained or quoted
+    return "\n".join([full(kind, failure)[0], *shown])
+
+
+def error_lines(lines: Sequence[str]) -> list[str]:
+    """Return the part of a result of said() that has the error: all of a short one, or else the end of its error."""
+    if len(lines) <= _QUOTED_LINES + 1 and sum(map(len, lines)) <= _QUOTED_CHARACTERS:
+        return [*lines]
+    sections = _sections(lines)
+    start = next((sections[key] for key in ("stderr", "module_stderr") if key in sections), 0)
+    end = min((at for at in sections.values() if at > start), default=len(lines))
+    # A command that has only written to stdout has its error there.
+    if "stdout" in sections and sections.keys().isdisjoint(("stderr", "module_stderr")):
+        start, end = sections["stdout"], sections.get("cmd", len(lines))
+    section = (re.sub(r"^(module_)?std(err|out): ", "", each) for each in lines[start:end])
+    telling = [each for each in section if any(map(str.isalpha, each))] or [*lines[:1]]
+    error = static_pod.most_relevant(telling) or telling[-1]
+    last = len(telling) - telling[::-1].index(error)
+    kept, room = list[str](), _QUOTED_CHARACTERS
+    for line in reversed(telling[max(0, last - _QUOTED_LINES) : last]):
+        if len(line) > room and kept:
+            break
+        kept.insert(
+            0, line if len(line) <= room else f"{line[: room // 4]} ... {line[-room * 3 // 4 :]}"
+        )
+        room -= len(line)
+    return kept
+
+
+def _sections(lines: Sequence[str]) -> dict[str, int]:
+    """Map each label that said() has written to the number of its line."""
+    labels = ((line.partition(": ")[0], at) for at, line in reversed([*enumerate(lines)]))
+    return {label: at for label, at in labels if label in _LABELLED}
 
 
 def with_evidence(text: str, evidence: str) -> str:

@@ -113,6 +113,17 @@ def cause_of_child() -> str:
         return ""
 
 
+def pass_own_fault() -> None:
+    """Tell the parent run that this run has failed because of a fault in this collection."""
+    if _parent:
+        with suppress(OSError):
+            _parent.with_suffix(".fault").touch()
+
+
+def child_had_own_fault() -> bool:
+    return own().with_suffix(".fault").exists()
+
+
 def take_cause() -> str:
     path = own().with_suffix(".cause")
     try:

@@ -28,6 +28,8 @@ _SSH = re.compile(
 )
 _IMAGE_PULL = re.compile(r"failed to pull image.*", re.IGNORECASE)
 
+# The causes that are not in a task, but in the host or the access to it.
+OUTSIDE = (*access.TABLE, *host.TABLE)
 # The first match wins, so specific errors come before entries that match only a task.
 TABLE = (
     *access.TABLE,

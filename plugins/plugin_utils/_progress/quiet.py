@@ -19,6 +19,7 @@ _DEFAULTS_ROLES = ("kubespray_defaults", "kubespray-defaults")
 # The words that make a message of a Kubespray debug task worth showing. Other messages go only to the log: they mostly
 # dump variables, since Kubespray reports errors with assertions.
 _IMPORTANT = re.compile(r"\b(?:warn|deprecat|fail|error)", re.I)
+_COLLECTION = Path(__file__).resolve().parents[3]
 _WARNING = re.compile(r"\[WARNING\]: ?")
 _HARMLESS_ANYWHERE = re.compile(
     # Groups that Kubespray's plays name, and that an inventory need not have.
@@ -45,6 +46,12 @@ def of_kubespray(task_path: str) -> bool:
         if folder.name == "playbooks" and (folder.parent / "roles").is_dir():
             return any((folder.parent / "roles" / role).is_dir() for role in _DEFAULTS_ROLES)
     return False
+
+
+def of_collection(task_path: str) -> bool:
+    """Return True if the task at FILE:LINE belongs to this collection."""
+    parents = Path(task_path).resolve().parents
+    return any(_COLLECTION / each in parents for each in ("playbooks", "roles"))
 
 
 def message(task_path: str, lines: Sequence[str]) -> bool:

@@ -16,6 +16,7 @@ from .._text.lines import printable
 from .._text.mask import Mask
 from .._text.outside import is_word
 from . import failure, quiet
+from .attempts import Attempts
 from .failure import Failure
 
 # Keys of a debug task's result that are not part of its message.
@@ -53,6 +54,7 @@ class Report:
         self._columns = columns
         self._say = say
         self._log = log
+        self._attempts = Attempts()
         self._seen: set[tuple[str, ...]] = set()
         self._ignored: dict[tuple[str, tuple[str, ...]], list[Failure]] = {}
         # The (task, host) pairs of loops whose failed items have already been reported.
@@ -71,27 +73,25 @@ class Report:
         ignore = result._task_fields.get("ignore_errors") is True
         self._one("FAILED", result, host, ignore, printable(str(label)))
 
+    def retried(self, result: Any, host: str) -> None:
+        """Note a failed attempt. The first goes to the log, which otherwise has only the last."""
+        this = failure_of(result, host)
+        if self._attempts.retried(this):
+            self._log("\n".join(failure.full("FIRST ATTEMPT", this)))
+
     def unreachable(self, result: Any, host: str) -> None:
         """Report an unreachable host."""
         ignore = bool(result._task.ignore_unreachable)
         self._one("UNREACHABLE", result, host, ignore)
 
     def _one(self, kind: str, result: Any, host: str, ignore: bool, item: str = "") -> None:
-        task, path = result._task, result._task.get_path() or ""
-        why = failure.causes(getattr(result, "exception", None))
-        this = Failure(
-            host=f"{host}{once(task)}",
-            task=printable(task.get_name()),
-            path=path,
-            said=failure.said(result._result, why, path),
-            item=Mask()(item),
-            rescue=not ignore and has_rescue(task),
-            login=_login(result),
-        )
+        task, this = result._task, failure_of(result, host, ignore, item)
         if ignore:
             if not quiet.of_kubespray(this.path):
                 self._ignored.setdefault((task._uuid, this.said), []).append(this)
             return
+        if kind != "UNREACHABLE":
+            this = self._attempts.with_first(this)
         if not self.cause and (kind == "UNREACHABLE" or not this.rescue):
             self.cause = failure.cause(kind, this)
         color = "unreachable" if kind == "UNREACHABLE" else "error"
@@ -131,6 +131,25 @@ class Report:
             return
         if lines and self._first("message", result._task._uuid, *lines):
             self._say("\n".join([f"{host}: {lines[0]}", *lines[1:]]), "plain")
+
+
+def failure_of(result: Any, host: str, ignore: bool = False, item: str = "") -> Failure:
+    """Return the failure in a task's result."""
+    task, path, values = result._task, result._task.get_path() or "", result._result
+    error = getattr(result, "exception", None)
+    # The attempts of one task share its ID. A rescue section's task that registers the same variable repeats it too.
+    names = (task._uuid, *([f"{path.rpartition(':')[0]} {task.register}"] if task.register else ()))
+    return Failure(
+        host=f"{host}{once(task)}",
+        task=printable(task.get_name()),
+        path=path,
+        said=failure.said(values, failure.causes(error), path),
+        item=Mask()(item),
+        rescue=not ignore and has_rescue(task),
+        login=_login(result),
+        attempt_of=frozenset(f"{each} {values.get('item')}" for each in names),
+        has_crashed=quiet.of_collection(path) and failure.is_crash(values, error),
+    )
 
 
 def once(task: Any) -> str:

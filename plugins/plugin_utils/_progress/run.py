@@ -295,6 +295,7 @@ class Run:
         # ansible-core 2.21 numbers the first attempt 2 instead of 1. So remember the number in the run's first retry
         # event, and count from there.
         self._first_attempt = self._first_attempt or attempt
+        self._report.retried(result, host)
         self.state.retry = f"try {attempt - self._first_attempt + 1} of {attempts} on {host}"
 
     def closing(

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 
+import pytest
 from _cluster import APPLY, PLAN, apply_until, well
 from _drill import change, steps
 from _fixes import printed
@@ -62,10 +63,45 @@ def rolled_back(cluster, variables, *shown, hosts=1):
     assert ran.code == 2, ran.output[-5000:]
     for text in ("ROLLED BACK.", *variables, *shown):
         assert text in last_screen(ran), ran.output[-5000:]
+    assert "PARTLY" not in last_screen(ran), ran.output[-5000:]
     assert 0 < len(changed_hosts(ran)) <= hosts
     assert_unchanged(cluster, before)
     assert not (cluster.directory / ".k8n/operation.json").exists()
     return ran
+
+
+def refused(cluster, variables):
+    """Apply a bad setting. Expect plan and apply to name it, and Kubespray not to start."""
+    before = configuration(cluster)
+    cluster.set_variables(**variables)
+    planned, ran = cluster.run(*PLAN), cluster.run(*APPLY)
+    cluster.set_variables(**dict.fromkeys(variables))
+    assert (ran.code, ran.kubespray_began()) == (2, False), ran.output[-5000:]
+    assert all(name in each.output for name in variables for each in (planned, ran))
+    assert_unchanged(cluster, before)
+
+
+def bad_runtime_spec(cluster):
+    """No container starts with a limit above the kernel's fs.nr_open, although containerd runs."""
+    rolled_back(cluster, {"containerd_base_runtime_spec_rlimit_nofile": 2**31 - 1}, "cri-base.json")
+
+
+def bad_flannel_setting(cluster):
+    """The new pod exits, and the rollout replaces no other one."""
+    if not items(cluster, "daemonsets -n kube-system -l app=flannel"):
+        pytest.skip("The setting is Flannel's, and this cluster has the bundle's Calico.")
+
+    def pods():
+        return {
+            each["metadata"]["uid"] for each in items(cluster, "pods -n kube-system -l app=flannel")
+        }
+
+    before = pods()
+    bad = {"flannel_interface_regexp": "eth*|*ens"}
+    rolled_back(cluster, bad, "kube-flannel", "regex", hosts=len(cluster.hosts))
+    assert len(before - pods()) == 1
+    daemon_sets = items(cluster, "daemonsets -n kube-system")
+    assert not any(each["spec"].get("minReadySeconds") for each in daemon_sets)
 
 
 def bad_api_server_setting(cluster):

@@ -759,7 +759,7 @@ faults:
       - id: mount_read_only
         severity: block
         message: >-
-          / (with /etc, /var, /var/lib/containerd, /var/lib/kubelet, /usr/local/bin, /etc/kubernetes, /opt/cni/bin,
+          / (with /etc, /var, /var/lib/kubelet, /usr/local/bin, /etc/kubernetes, /opt/cni/bin,
           /home/server/.ansible/tmp) is mounted read-only, but Kubespray needs write access.
         fix: |-
           Check the kernel log for disk errors, then remount read-write.

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import time
 from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
@@ -26,10 +27,13 @@ class ActionModule(ControllerAction):
         host, hostvars = task_vars["inventory_hostname"], task_vars["hostvars"]
         variables = Settled(hostvars[host])
         directories = {name: variables[name] for name in LOGIN if name in variables}
-        result = self._execute_module(module_args=directories, task_vars=task_vars)
+        request = RunView(self, task_vars).extra.get(failed_run.REQUEST)
+        # An age, because the host's clock may differ.
+        age = {"seconds": time.time() - request["began"]} if request else {}
+        result = self._execute_module(module_args={**directories, **age}, task_vars=task_vars)
         mask = masking.of_hosts(self._loader, hostvars, [host], passwords.typed().values())
         found = records.cleaned(result, mask)
         # Report at once, so that a host that hangs does not delay the evidence of the others.
-        if request := RunView(self, task_vars).extra.get(failed_run.REQUEST):
+        if request:
             child.report(request["reports"], failed_run.KIND, host, found)
         return {"records": found}

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible import constants as C
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.isolation import isolated
@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements i
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import (
     downloads as download_checks,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import wrong
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import templates, wrong
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import record
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.plan import is_sample
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
@@ -55,6 +55,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 class ActionModule(ControllerAction):
     """Action plugin whose logic is in plugin_utils/_kubespray/settings."""
+
+    spec: ClassVar = {"rehearse": {"type": "bool", "default": False}}
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         view = RunView(self, task_vars)
@@ -94,6 +96,18 @@ class ActionModule(ControllerAction):
             unnamed = {name: value for name, value in found.items() if name not in named}
             misshapen = isolated("setting_invalid", shapes.find, root, unnamed, values, directory)
             judged.join(evaluate.judge(values, misshapen, root))
+            if arguments["rehearse"]:
+                worker = variables.of_host((task_vars["groups"].get("kube_node") or view.hosts)[-1])
+                hosts = [values, cluster.etcd, worker][: 1 + 2 * bool(view.hosts[1:])]
+                # A rule's message about the same variable is more specific.
+                said = " ".join(
+                    each["message"] for each in judged.problems if each["severity"] == "block"
+                )
+                own = [name for name in found if name not in said.split()]
+                judged.add(
+                    templates.CHECKS,
+                    isolated(templates.CHECKS, templates.evaluate, root, hosts, own),
+                )
             return {**settings, **judged.as_result()}
         except collection.KubesprayError:
             # Return empty settings instead of failing: the controller_check task reports a broken Kubespray

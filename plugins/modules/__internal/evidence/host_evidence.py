@@ -15,6 +15,11 @@ description:
   - The action plugin supplies Kubespray's directories, validates the result and masks the secrets in it.
 extends_documentation_fragment:
   - k8n.cluster.places.login
+options:
+  seconds:
+    description: How many seconds ago the failed run began, or V(0). Errors that are older rank last.
+    type: float
+    default: 0
 """
 
 EXAMPLES = "\n# Only the collection calls this module.\n"
@@ -26,8 +31,9 @@ from ansible_collections.k8n.cluster.plugins.module_utils._evidence.collect impo
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec=LOGIN, supports_check_mode=True)
-    module.exit_json(changed=False, records=collect(Host(module.params)))
+    options = {**LOGIN, "seconds": {"type": "float", "default": 0}}
+    module = AnsibleModule(argument_spec=options, supports_check_mode=True)
+    module.exit_json(changed=False, records=collect(Host(module.params), module.params["seconds"]))
 
 
 if __name__ == "__main__":

@@ -53,6 +53,11 @@ options:
     description: The containerd configuration directory (Kubespray's C(containerd_cfg_dir)).
     type: path
     default: /etc/containerd
+  namespaces:
+    description: The namespaces of the enabled add-ons, whose pods are checked like those of C(kube-system).
+    type: list
+    elements: str
+    default: []
   timeout:
     description: Timeout for each request, in seconds.
     type: float
@@ -86,6 +91,7 @@ def main() -> None:
             "sysctl_file": {"type": "path", "default": "/etc/sysctl.d/99-sysctl.conf"},
             "container_manager": {"type": "str", "default": "containerd"},
             "containerd_cfg_dir": {"type": "path", "default": "/etc/containerd"},
+            "namespaces": {"type": "list", "elements": "str", "default": []},
             "timeout": {"type": "float", "default": 10.0},
             "wait": {"type": "float", "default": 0.0},
         },

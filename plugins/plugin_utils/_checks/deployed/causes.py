@@ -91,6 +91,10 @@ _CAUSES = (
         _ANYWHERE,
     ),
     ("cluster_dns_silent", ("daemonset_incomplete", "sysctl_not_loaded", "container_engine_not_running"), _HERE),
+    # A failing pod, or one that cannot reach its peers, logs that too.
+    ("system_pod_logs_errors", (*_NODE_DOWN, *_NETWORK_DOWN, *_API_DOWN, "etcd_member_unhealthy"), _ANYWHERE),
+    ("static_pod_not_listed", ("webhook_silent", "etcd_alarm", *_NODE_DOWN), _ANYWHERE),
+    ("addon_incomplete", ("webhook_silent",), _ANYWHERE),
     ("etcd_database_large", ("etcd_alarm",), _ANYWHERE),
     ("etcd_unreadable", ("etcd_member_missing", "etcd_member_unhealthy", *_ETCD_DOWN), _ANYWHERE),
     ("cluster_unreadable", _API_DOWN, _ANYWHERE),

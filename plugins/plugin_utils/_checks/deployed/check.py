@@ -16,6 +16,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 from .. import isolation
 from ..model import Finding, Judged, by_place
 from . import (
+    addons,
     boot,
     causes,
     certificates,
@@ -63,6 +64,7 @@ def judge(
         (kubelet, kubelet.judge, cluster.kubelets, "kubelet"),
         (nodes, nodes.judge, cluster.kubelets, None),
         (pods, pods.judge, cluster.kubelets, None),
+        (addons, addons.evaluate, cluster.kubelets, None),
         (rules, rules.judge, (), None),
         (dns, dns.judge, cluster.kubelets, "dns"),
         (registries, registries.judge, cluster.kubelets, "registries"),

@@ -183,6 +183,10 @@ def _health(
             yield Unknown(
                 "etcd_member_unhealthy", "etcd has no leader, and the host could not be queried."
             )
+    elif errors and part is not None and part.get("has_just_started") is True:
+        yield Unknown(
+            "etcd_member_unhealthy", "the member was still starting when its peers queried it."
+        )
     elif errors:
         askers = [asker for asker, _error in errors]
         yield block(

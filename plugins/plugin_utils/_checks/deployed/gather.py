@@ -19,6 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 from ..._ansible.settled import Settled
 from ..._inventory import groups as _groups
 from ..._inventory import roles
+from ..._live import addons
 from ..._live.addresses import for_clients
 from ..._ssh.module_failure import module_failure
 from ..._ssh.unreachable import unreachable
@@ -54,12 +55,16 @@ def gather(
     lost: dict[str, Problem] = {}
     hosts = {}
     groups = roles.groups(groups, hostvars)
+    servers = groups.get(roles.CONTROL_PLANE, ())
     for name in _groups.hosts(groups):
         variables = Settled(hostvars[name])
         hosts[name] = Host(
             name,
             frozenset(group for group in groups if name in groups[group]),
-            {key: variables.get(key) for key in _VARIABLES},
+            {
+                key: variables.get(key)
+                for key in (*_VARIABLES, *(addons.VARIABLES if name in servers else ()))
+            },
         )
         result = probes.get(name)
         if isinstance(result, Mapping) and fits(result, PROBE):

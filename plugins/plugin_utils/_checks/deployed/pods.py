@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Check that the pods in kube-system are running, and that each DaemonSet has its pod on every node."""
+"""Check that the pods of kube-system and the add-ons are running, and that each DaemonSet has its pod on every node."""
 
 from __future__ import annotations
 
@@ -102,10 +102,14 @@ def _not_running(
         commands.insert(0, on_control_node(_WAIT, purpose="To wait for it"))
     return _make(there)(  # type: ignore[no-any-return]  # it is block or warn
         _PLACED if place == CLUSTER else _RUNS,
-        f"Pods in kube-system are unhealthy: {states}.{why}{more}",
+        f"Pods in {_namespaces(there)} are unhealthy: {states}.{why}{more}",
         advice,
         commands,
     )
+
+
+def _namespaces(there: list[Mapping[str, str]]) -> str:
+    return listed(dict.fromkeys(word(pod.get("namespace") or "kube-system") for pod in there))
 
 
 def _state(pod: Mapping[str, str]) -> str:
@@ -114,15 +118,15 @@ def _state(pod: Mapping[str, str]) -> str:
 
 
 def _describe(pod: Mapping[str, str]) -> tuple[str, str]:
-    name = word(pod["name"])
+    name, namespace = word(pod["name"]), _namespaces([pod])
     # Add --previous to `kubectl logs` only if the container has exited before. Otherwise there is no previous log, and
     # the command would fail.
     previous = "" if pod["state"] == NOT_READY else " --previous"
     if pod.get("container"):
         previous = f" -c {word(pod['container'])}" + (" --previous" if pod.get("previous") else "")
     return (
-        f"kubectl -n kube-system describe pod {name}",
-        f"kubectl -n kube-system logs {name}{previous}",
+        f"kubectl -n {namespace} describe pod {name}",
+        f"kubectl -n {namespace} logs {name}{previous}",
     )
 
 
@@ -131,7 +135,7 @@ def _not_pulled(there: list[Mapping[str, str]], more: str) -> Finding:
     each = listed(f"{pod['image']} for {pod['name']} ({pod['state']})" for pod in there)
     return _make(there)(  # type: ignore[no-any-return]  # it is block or warn
         _PULLED,
-        f"Images of kube-system pods cannot be pulled: {each}. {there[0]['why'].rstrip('.')}.{more}",
+        f"Images of {_namespaces(there)} pods cannot be pulled: {each}. {there[0]['why'].rstrip('.')}.{more}",
         "Push the image to that registry, or correct the image name in the workload. The kubelet retries within five "
         "minutes.",
         [on_host(["crictl", "pull", word(image)], purpose=DIAGNOSE)],

@@ -34,8 +34,10 @@ _PODS = {
             "container": Added(str),
             "previous": Added(bool),
             "starting": Added(bool),
+            "namespace": Added(str),
         }
     ],
+    "mirrors": Added(_TEXTS),
     "more": int,
     "dns": {"count": int, "ready": int},
 }
@@ -80,6 +82,9 @@ PROBE = {
             "budgets": Maybe(_BUDGETS),
             "dns_policies": Maybe(_TEXTS),
             "webhooks": Maybe(_WEBHOOKS),
+            "workloads": Added(
+                [dict.fromkeys(("name", "namespace", "tag", "owner", "error"), str)]
+            ),
             "last_words": Maybe(str),
             "errors": {},
         }
@@ -123,5 +128,7 @@ PROBE = {
     "config_maps": Added([{"component": str, "source": str}]),
     "stored_versions": Added(_TEXTS),
     "objects": Added([{"name": str, "creator": str}]),
+    "log_errors": Added([{"pod": str, "line": str}]),
+    "static_pods": Added(_TEXTS),
     "failures": Added([{"part": str, "reason": str}]),
 }

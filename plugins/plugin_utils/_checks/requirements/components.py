@@ -20,12 +20,12 @@ from .model import Rule, UnresolvedError, Variables
 _SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 
 
-def _needs(switch: str, name: str, severity: str = "block") -> Rule:
+def _needs(switch: str, name: str) -> Rule:
     return Rule(
         lambda v: v.on(switch) and not v[name],
         f"{switch} is enabled, but {name} is not set.",
         f"Set {switch}: false. To keep the feature, set {name} instead.",
-        severity,
+        "warn",
     )
 
 
@@ -142,10 +142,8 @@ def _classes_without_directories(v: Variables) -> str:
 
 
 RULES = (
-    _needs("kube_oidc_auth", "kube_oidc_url", "warn"),
-    _needs("kube_oidc_auth", "kube_oidc_client_id", "warn"),
-    _needs("kube_webhook_token_auth", "kube_webhook_token_auth_url"),
-    _needs("kube_webhook_authorization", "kube_webhook_authorization_url"),
+    _needs("kube_oidc_auth", "kube_oidc_url"),
+    _needs("kube_oidc_auth", "kube_oidc_client_id"),
     Rule(
         lambda v: (
             "Webhook" in v.items("authorization_modes")

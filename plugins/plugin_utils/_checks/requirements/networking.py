@@ -139,6 +139,15 @@ def _subnets(stack: str, suffix: str, bits: int) -> Iterator[Rule]:
     )
 
 
+def _worker_before_control_plane(v: Variables) -> str:
+    """Return the host with whose variables a run_once task of k8s_cluster runs, unless it is the expected one."""
+    groups = v.values.raw("groups") or {}
+    first, expected = (
+        "".join(groups.get(each, ())[:1]) for each in ("k8s_cluster", "kube_control_plane")
+    )
+    return "" if first == expected else first
+
+
 RULES = (
     *_subnets("ipv4_stack", "", 32),
     *_subnets("ipv6_stack", "_ipv6", 128),
@@ -156,6 +165,23 @@ RULES = (
         ),
         "Multus is enabled, but Cilium disables all other CNI configurations.",
         "Set cilium_cni_exclusive: false.",
+    ),
+    Rule(
+        lambda v: (
+            v.on("gateway_api_enabled")
+            and v.text("gateway_api_channel") == "experimental"
+            and version(v["gateway_api_version"]) >= (1, 4)
+        ),
+        "With gateway_api_channel experimental, the CRD of HTTPRoute in Gateway API <gateway_api_version> is too large "
+        "for the client-side kubectl apply that Kubespray runs.",
+        "Set gateway_api_channel: standard. For the experimental CRDs, disable gateway_api_enabled and apply them with "
+        "--server-side.",
+    ),
+    Rule(
+        lambda v: v.on("kube_network_plugin_multus") and _worker_before_control_plane(v),
+        "Kubespray installs only a part of Multus, because the group k8s_cluster starts with <found> instead of the "
+        "first control plane host.",
+        "List kube_control_plane first among the children of k8s_cluster.",
     ),
     Rule(
         lambda v: (

@@ -106,6 +106,30 @@ class Renderer:
         except (_UnpredictableError, RecursionError, *ERRORS):
             return []
 
+    def sources(self, task: Task) -> Iterator[tuple[str, Values]]:
+        """Yield each template file that the task is known to render, with its variables."""
+        options, piped = (
+            task.entry.get("template"),
+            _PIPED.search(" ".join(strings(task.entry.get("command")))),
+        )
+        source = (
+            options.get("src")
+            if isinstance(options, Mapping)
+            else piped and f"{{{{ {piped[1]} }}}}"
+        )
+        with suppress(_UnpredictableError, RecursionError, *ERRORS):
+            values = self._values_of(task)
+            items = loop_items(task.entry, values) if is_loop(task.entry) else [None]
+            on_items = [each for each in conditions(task.entry) if "item" in words_of(str(each))]
+            for bound in (values.beside({"item": item}) for item in (items or ())[:_MAX_ITEMS]):
+                file = f"roles/{task.role}/templates/{self._evaluate(source, bound)}"
+                if (
+                    file in self._index.contents
+                    and bound.holds(on_items)
+                    and not has_lookup(self._index.text(file))
+                ):
+                    yield file, bound
+
     def _values_of(self, task: Task) -> Values:
         local = self._index.variables(task.role, "vars")
         for scope in task.scopes:

@@ -33,7 +33,7 @@ from .values import Values
 KEYS = (
     "kubespray", "kube_version", "cluster_name", "os", "architectures", "network", "kernel", "cgroup", "kubeadm", "ntp",
     "swap", "memory", "selinux_state", "directories", "container_manager", "etcd", "ports", "downloads", "no_proxy",
-    "api_endpoint", "dns", "prerequisites", "containerd_selinux",
+    "api_endpoint", "dns", "prerequisites", "containerd_selinux", "containerd_snapshotter",
 )  # fmt: skip
 # The result of kubespray_settings if Kubespray is missing or unreadable: every key is None.
 NOTHING: dict[str, Any] = dict.fromkeys(KEYS)
@@ -105,6 +105,7 @@ def settings(kubespray: Kubespray, cluster: Cluster) -> dict[str, Any]:
         "api_endpoint": api_endpoint.read(kubespray.path, values),
         "dns": dns.read(kubespray.path, values, cluster.extra_vars),
         "prerequisites": prerequisites.read(values),
+        "containerd_snapshotter": values.text("containerd_snapshotter"),
         "containerd_selinux": values.flag("containerd_enable_selinux"),
     }
 

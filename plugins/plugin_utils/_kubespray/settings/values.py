@@ -7,7 +7,7 @@
 
 """A host's variables as Kubespray will see them, evaluated lazily by Ansible's templating.
 
-A variable that is undefined or cannot be evaluated is None. Nothing in this module raises.
+A variable that is undefined or cannot be evaluated is None. Only render() raises.
 """
 
 from __future__ import annotations
@@ -94,9 +94,13 @@ class Values:
     def evaluate(self, value: Any, **options: bool) -> Any:
         """Render the templates in a value. Return None if that fails."""
         try:
-            return self._templar.template(value, **options)
+            return self.render(value, **options)
         except ERRORS:
             return None
+
+    def render(self, value: Any, **options: bool) -> Any:
+        """Like evaluate(), but raise one of ERRORS."""
+        return self._templar.template(value, **options)
 
     def get(self, name: str) -> Any:
         """Return a variable's rendered value."""

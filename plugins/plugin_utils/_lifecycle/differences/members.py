@@ -121,6 +121,23 @@ def unhealthy(cluster: Cluster, change: Change | None) -> Iterator[Refusal]:
         yield f"Not every etcd member is healthy. {etcd.quorum_summary}{which}", VERIFY
 
 
+def _by_hand(cluster: Cluster, change: Change) -> str:
+    """Return the way forward with kubeadm-managed etcd: the commands that remove the departing members."""
+    healthy = next((host for host in change.stay if host in cluster.etcd_state.status), None)
+    if change.join or not (change.leave and healthy):
+        return _KEEP
+    return Fix(
+        "If a host is lost for good, power it off and remove its member. Otherwise keep it in the inventory.",
+        [
+            *(
+                on_host(f"etcdctl.sh member remove {each}", healthy)
+                for each in change.leave.values()
+            ),
+            playbook("plan", purpose="Then"),
+        ],
+    )
+
+
 def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterator[Refusal]:
     """Yield the reasons why this membership change cannot be made."""
     if record is None:
@@ -137,7 +154,7 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
         )
         return
     if cluster.etcd_state.in_pods:
-        yield "plan cannot change the members of kubeadm-managed etcd.", _KEEP
+        yield "plan cannot change the members of kubeadm-managed etcd.", _by_hand(cluster, change)
         return
     if change.unknown_members:
         healthy = next(iter(cluster.etcd_state.status), "a healthy etcd host")

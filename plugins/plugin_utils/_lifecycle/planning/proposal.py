@@ -19,6 +19,7 @@ from ..._ansible.refused import RefusedError
 from ..._ansible.settled import Settled
 from ..._checks.commands import playbook
 from ..._checks.deployed.model import CLUSTER
+from ..._checks.settings import templates
 from ..._files.state import rollback
 from ..._inventory import deployed, roles
 from ..._kubespray import faults, upgrade_tags
@@ -33,7 +34,7 @@ from ..step import Step
 from ..steps import repair
 from ..steps.install import Install
 from ..steps.rollback import Rollback
-from ..upgrades import obstacles, removed_apis, upgrade
+from ..upgrades import components, obstacles, removed_apis, upgrade
 from ..upgrades.node_roll import NodeRoll
 from ..view import View
 from . import plan
@@ -105,7 +106,17 @@ def propose(view: View) -> Proposal:
         foreseen += (
             (each["message"], fix_of(each)) for each in view.invalid if each["severity"] == "block"
         )
+        foreseen += _unusable_templates(view)
     return Proposal(made, view, findings, optional, overwritten, foreseen)
+
+
+def _unusable_templates(view: View) -> Iterator[Refusal]:
+    """Yield the changed settings from which Kubespray cannot render a valid file."""
+    history, changed = view.settings.history, view.settings.changed.hosts
+    if history and changed:
+        hosts = map(history.values, {each[0] for each in changed.values() if each})
+        for each in templates.evaluate(history.root, hosts, changed):
+            yield each["message"], fix_of(each)
 
 
 def _rollback(made: model.Plan, view: View) -> Step | None:
@@ -130,6 +141,13 @@ def _changes(view: View) -> model.Plan:
     if not (view.record and release):
         return plan.make(cluster, view.lost, view.record, *found, given.dead)
     made = upgrade.make(cluster, view.lost, view.record, *found, release, _roll(view, release))
+    # An interrupted upgrade may have replaced some components already.
+    if made.steps and view.settings.history and not view.begun:
+        values = view.settings.history.values(view.control_plane[0])
+        if refused := [
+            *components.refusals(cluster.from_api("workloads"), values, given.confirmed)
+        ]:
+            return made._replace(steps=(), refused=(*made.refused, *refused))
     return removed_apis.checked(
         made, view.apis, cluster.control_plane, release.kubernetes, given.confirmed
     )

@@ -17,6 +17,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
 from ..._checks.commands import playbook
 from ..._files.state import rollback
+from ..._progress import journal
+from ..._progress.causes.model import OWN_FAULT
 from ..._text.words import some
 from .. import result as plan_result
 from ..context import Execution
@@ -89,9 +91,11 @@ class Trial:
             or [*wording.failures(inspected), *wording.findings(found)]
             or [f"A task failed{where}; its error is above."]
         )
+        if journal.child_had_own_fault() and not crashes:
+            change.cause = [OWN_FAULT.meaning]
         lines = [*wording.settings(change.settings), *change.cause]
         if why := wording.why_final(self._step):
-            return undo.described(f"No rollback: {why}.", lines, undo.CORRECT)
+            return undo.described(f"No rollback: {why}.", lines, undo.fix_for(change))
         change.state = (
             rollback.ROLLING_BACK if self._cluster.get("rollback", True) else rollback.KEPT
         )
@@ -104,7 +108,7 @@ class Trial:
             return undo.described("Not rolled back, because k8n_rollback is false.", lines, fix)
         outcome = undo.roll_back(self._execution, abandons=True)
         return undo.described(
-            f"{outcome.headline}.", [*lines, *outcome.lines], outcome.fix or undo.CORRECT
+            f"{outcome.headline}.", [*lines, *outcome.lines], outcome.fix or undo.fix_for(change)
         )
 
     def _begin(self) -> int:

@@ -19,6 +19,7 @@ from ..._checks.commands import playbook
 from ..._checks.deployed import drift
 from ..._files import private_file
 from ..._files.state import operation, rollback
+from ..._progress.causes.model import OWN_FAULT
 from ..._text.words import some
 from ..context import Execution
 from . import child, wording
@@ -28,7 +29,7 @@ CLUSTER_HOSTS = "k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr"
 # cluster is healthy.
 _BASELINE = drift.FILE.with_name("hosts.before-change.json")
 
-CORRECT = Fix("Correct the cause or remove the setting.", [playbook("plan", purpose="Then")])
+_CORRECT = Fix("Correct the cause or remove the setting.", [playbook("plan", purpose="Then")])
 
 _FINISH = Fix(
     "The setting counts as applied in part. Remove or correct it: the next plan then applies the inventory's value.",
@@ -42,6 +43,11 @@ class Outcome(NamedTuple):
     headline: str
     lines: Sequence[str]
     fix: str = ""
+
+
+def fix_for(change: rollback.Change) -> str:
+    """Return the advice after a failed change."""
+    return OWN_FAULT.fix if OWN_FAULT.meaning in change.cause else _CORRECT
 
 
 def keep_baseline(folder: Path) -> None:

@@ -65,14 +65,9 @@ def _handover(cluster: Cluster, record: deployed.Deployed | None) -> Iterator[Pl
         for host in cluster.kubelets
         if host not in heads and _uses_api_server(cluster, host, old)
     ]
-    if not heads or cluster.etcd_state.in_pods:
-        why = (
-            "its etcd member is managed by kubeadm"
-            if heads
-            else "there is no other control plane host"
-        )
+    if not heads:
         yield (
-            f"{old.name} stays the first control plane host: {why}.",
+            f"{old.name} stays the first control plane host: there is no other control plane host.",
             "Add it back to the inventory.",
         )
     elif bound:

@@ -67,7 +67,9 @@ class Rollback(Step):
         if self.is_requested and not outcome.fix:
             execution.say(f"\n{undo.described(f'{outcome.headline}.', lines, '')}")
             return 0
-        raise StepError(undo.described(f"{outcome.headline}.", lines, outcome.fix or undo.CORRECT))
+        raise StepError(
+            undo.described(f"{outcome.headline}.", lines, outcome.fix or undo.fix_for(change))
+        )
 
     def advice(self) -> str:
         return "The change is partly rolled back."

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     Command,
+    Fix,
     on_control_node,
     on_host,
 )
@@ -49,5 +50,10 @@ def playbook(arguments: str, purpose: str = "") -> Command:
 
 PREFLIGHT = playbook("preflight -b")
 VERIFY = playbook("verify -b")
+OWN_FAULT = Known(
+    "",
+    "This is a fault of k8n.cluster, not of your settings or hosts.",
+    Fix("Report it, and attach the support bundle.", [playbook("support")]),
+)
 CLOCK = on_host("timedatectl")
 BECOME = "Run the same command with -b, or set ansible_become: true in the inventory."

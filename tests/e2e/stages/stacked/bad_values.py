@@ -6,11 +6,9 @@
 
 from __future__ import annotations
 
-from _cluster import APPLY
-from _drill import steps
 from _stacked import CONTROL_PLANE
 
-from ..rollback import assert_unchanged, configuration, killed_rollback, rolled_back
+from ..rollback import killed_rollback, refused, rolled_back
 
 ALL = len(CONTROL_PLANE)
 PROFILE = {
@@ -28,14 +26,9 @@ def bad_controller_manager_setting(cluster):
 
 
 def bad_containerd_setting(cluster):
-    """The chosen value never reaches a host, because preflight refuses it. A TOML error passes preflight."""
-    before = configuration(cluster)
-    cluster.set_variables(containerd_default_runtime="crun")
-    assert steps(cluster)
-    assert cluster.run(*APPLY).code == 2
-    cluster.set_variables(containerd_default_runtime=None)
-    assert_unchanged(cluster, before)
-    rolled_back(cluster, {"containerd_extra_args": "[debug"}, "containerd on", "TOML")
+    """These values never reach a host, because preflight refuses them."""
+    for variables in ({"containerd_default_runtime": "crun"}, {"containerd_extra_args": "[debug"}):
+        refused(cluster, variables)
 
 
 def bad_etcd_setting(cluster):
@@ -49,12 +42,6 @@ def bad_etcd_setting(cluster):
 def bad_scheduler_setting(cluster):
     """Nothing fails until the last scheduler with the default profile is gone."""
     rolled_back(cluster, {"kube_scheduler_profiles": [PROFILE]}, "schedul", hosts=ALL)
-
-
-def bad_flannel_setting(cluster):
-    rolled_back(
-        cluster, {"flannel_interface_regexp": "eth*|*ens"}, "kube-flannel", "regex", hosts=ALL
-    )
 
 
 def bad_coredns_setting(cluster):

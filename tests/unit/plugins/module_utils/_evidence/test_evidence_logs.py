@@ -47,10 +47,34 @@ def test_only_errors_that_still_occur_are_returned_and_persistent_ones_come_firs
         Entry(NOW - 4, 'E0104 17:59:56.1 1 a.go:1] "Error syncing pod" err="CrashLoopBackOff"'),
         Entry(NOW - 3, "I0104 17:59:57.1 1 a.go:1] no error here"),
     ]
-    assert [*logs.current_errors(entries, NOW)] == [
+    assert [(each.line, each.persists) for each in logs.current_errors(entries, NOW)] == [
         ("[INFO] plugin/kubernetes: request 18: services is forbidden", True),
         ("once", False),
     ]
+
+
+def test_error_that_began_with_the_run_comes_first_and_a_warning_of_each_start_is_left_out():
+    warning = '{"level":"warn","msg":"check file permission","error":"0755"}'
+    entries = [
+        *(Entry(NOW - age, "E0104 17:55:00.1 1 a.go:1] old") for age in (300, 5)),
+        *(Entry(NOW - age, warning) for age in (50, 5)),
+        Entry(NOW - 9, "E0104 17:59:55.1 1 a.go:1] new"),
+    ]
+    assert [each.line for each in logs.current_errors(entries, NOW, NOW - 60)] == ["new", "old"]
+
+
+def test_notice_that_the_program_outlived_is_not_its_error():
+    lines = ["Flag --a has been deprecated", '{"level":"info","msg":"stopping"}']
+    assert logs.last_error(Entry(NOW, each) for each in lines) == ""
+
+
+def test_newest_entries_are_requested_and_returned_in_order(monkeypatch):
+    def run(request, *_limits):
+        assert "--reverse" in request["argv"]
+        return {"stdout": "20.1 n1 etcd[1]: last\n    continued\n10.1 n1 etcd[1]: first"}
+
+    monkeypatch.setattr(logs, "run", run)
+    assert [each.text for each in logs.journal("--since=@1")] == ["first", "last", "continued"]
 
 
 def test_systemds_own_lines_do_not_hide_the_reason_for_an_exit():

@@ -379,6 +379,19 @@ def test_membership_change_is_refused_for_kubeadm_managed_etcd() -> None:
     assert made.refused[0][0] == "plan cannot change the members of kubeadm-managed etcd."
 
 
+def test_following_the_refusal_for_a_lost_member_of_kubeadms_etcd_leads_to_a_plan() -> None:
+    def without_two(*removed: str) -> model.Plan:
+        found = probe_results(removed)
+        for host in HOSTS:
+            found[host]["etcd"]["urls"] = []
+        return plan(with_members(ONE, HEAD, hosts=(ONE, HEAD), found=found), ONE, HEAD)
+
+    ((_message, fix),) = without_two().refused
+    assert "etcdctl.sh member remove" in fix
+    made = without_two("etcd2")
+    assert (made.refused, [step.hosts for step in made.steps]) == ((), [(TWO,)])
+
+
 def test_etcd_member_whose_host_is_in_neither_inventory_nor_state_file_is_not_removed() -> None:
     known = record()._replace(hosts=())
     inventory = with_members(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW])

@@ -22,6 +22,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.rollback im
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.rollback import Rollback
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import Settings
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import journal
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -118,6 +119,15 @@ def test_change_that_is_not_undone_completely_stays_attempted(tmp_path, left, sh
     assert shown in cluster.output[-1]
     assert rollback.read(tmp_path) == rollback.Record(["kubelet_max_pods"])
     assert not operation.read(tmp_path).started
+
+
+def test_fault_of_our_own_is_not_blamed_on_the_setting(tmp_path, monkeypatch):
+    monkeypatch.setattr(journal, "child_had_own_fault", lambda: True)
+    cluster = Cluster("w1", crashes=False)
+    assert cluster.apply(tmp_path)
+    assert "fault of k8n.cluster" in cluster.output[-1]
+    assert "k8n.cluster.support" in cluster.output[-1]
+    assert "remove the setting" not in cluster.output[-1]
 
 
 def test_baseline_has_the_workload_test_and_only_an_add_ons_rollout_is_paced(tmp_path):

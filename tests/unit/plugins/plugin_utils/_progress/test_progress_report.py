@@ -24,6 +24,7 @@ def result(host: str, values: dict[str, Any], name: str = "Run it", **fields: An
         _uuid=name,
         _parent=fields.pop("parent", None),
         ignore_unreachable=False,
+        register=None,
         run_once=fields.pop("run_once", False),
         get_name=lambda: name,
         get_path=lambda: "/p/site.yml:7",

@@ -77,7 +77,14 @@ def probe(host: str) -> dict[str, Any]:
             "missing": [],
             "version": "v1.35.4",
             "nodes": [node("n1", True), node("n2"), node("n3")],
-            "pods": {"count": 20, "not_well": [], "more": 0, "dns": {"count": 2, "ready": 2}},
+            "pods": {
+                "count": 20,
+                "not_well": [],
+                "more": 0,
+                "dns": {"count": 2, "ready": 2},
+                "mirrors": [],
+            },
+            "workloads": [],
             "daemonsets": [],
             "dns_replicas": [{"name": "coredns", "replicas": 2}],
             "budgets": {"found": [], "more": 0},
@@ -133,6 +140,8 @@ def probe(host: str) -> dict[str, Any]:
         "config_maps": [],
         "installed": {"control_plane": False, "fingerprints": {}, "missing_files": []},
         "pause_image": "10.0.0.9:5000/pause:3.10.1",
+        "log_errors": [],
+        "static_pods": [],
         "failures": [],
     }
 

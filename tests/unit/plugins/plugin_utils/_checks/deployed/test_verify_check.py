@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     warn,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import (
+    addons,
     boot,
     certificates,
     check,
@@ -44,7 +45,7 @@ from healthy_cluster import ADDRESSES, DAY, NOW, lose, probe, whole
 
 JUDGES = (
     etcd, control_plane, kubelet, nodes, pods, rules, dns, registries, certificates, sysctl, clock,
-    components, readable, boot, loaded,
+    components, readable, boot, loaded, addons,
 )  # fmt: skip
 RENEW = "Run on the control node:\n  ansible-playbook k8n.cluster.renew -b"
 CERTIFICATES = {

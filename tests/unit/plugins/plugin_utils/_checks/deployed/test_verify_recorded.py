@@ -86,6 +86,9 @@ def test_healthy_cluster_has_no_findings() -> None:
             "referenced_file_missing",
             "configuration_not_loaded",
             "system_object_missing",
+            "system_pod_logs_errors",
+            "static_pod_not_listed",
+            "addon_incomplete",
         }, place
 
 

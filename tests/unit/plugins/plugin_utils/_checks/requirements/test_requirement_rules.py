@@ -173,10 +173,8 @@ FAULTS = {
     ("component_misconfigured", "block"): [
         "local_volume_provisioner_enabled: true, local_volume_provisioner_storage_classes: {a: {host_dir: /a}}, "
         "local_volume_provisioner_storage_classes_default: [{key: a}]",
-        "kube_webhook_token_auth: true",
         "kube_api_anonymous_auth: false",
         "kube_api_anonymous_auth: 'false'",
-        "kube_webhook_authorization: true",
         "authorization_modes: [Node, RBAC, Webhook]",
         "kube_apiserver_enable_admission_plugins: [EventRateLimit]",
         "kube_apiserver_enable_admission_plugins: [PodSecurityPolicy]",
