@@ -148,7 +148,8 @@ def _exited_containers(host: Host) -> Iterator[Record]:
         pod = "".join(each.log.split("/")[-3:-2]).partition("_")[2].rpartition("_")[0]
         source = f"container {each.name} of pod {pod or each.group} exited with {each.status}"
         error = logs.last_error(logs.container(each.log))
-        yield _record(EXIT, each.name, source, error or "its log is empty")
+        # A container that says nothing was stopped from outside, so other sources are more likely to have the cause.
+        yield _record(EXIT if error else ERROR, each.name, source, error or "its log is empty")
 
 
 def _pod_logs(now: float, began: float) -> Iterator[Record]:

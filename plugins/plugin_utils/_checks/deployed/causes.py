@@ -45,6 +45,7 @@ _CAUSES = (
     # An API server that cannot write to etcd does not start.
     ("api_server_silent", ("etcd_no_leader", "etcd_alarm"), _ANYWHERE),
     ("api_server_silent", ("etcd_member_unhealthy",), _EVERYWHERE),
+    ("kubelet_refused", ("certificate_expires",), _HERE),
     # A kubelet that the API server rejects does not start.
     (
         "kubelet_not_running",

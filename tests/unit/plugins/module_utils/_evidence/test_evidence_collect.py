@@ -4,8 +4,10 @@
 
 """Reading the sources of evidence on a host."""
 
+import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation import Host
 from ansible_collections.k8n.cluster.plugins.module_utils._evidence import collect
+from ansible_collections.k8n.cluster.plugins.module_utils._rollback import exits
 
 
 def test_failed_api_request_is_not_called_a_bug(tmp_path):
@@ -16,3 +18,15 @@ def test_failed_api_request_is_not_called_a_bug(tmp_path):
     assert [each["line"] for each in records if each["source"] == "the events"] == [
         "the request failed"
     ]
+
+
+@pytest.mark.parametrize(("logged", "kind"), [("", "error"), ("panic: no such flag", "exit")])
+def test_exit_is_conclusive_only_if_the_container_logged_something(
+    tmp_path, monkeypatch, logged, kind
+):
+    log = tmp_path / "0.log"
+    log.write_text(logged and f"2027-01-01T00:00:00.000000000Z stderr F {logged}\n")
+    ended = exits.Exit("kube-proxy", "pod", "1", "status 137", log=str(log))
+    monkeypatch.setattr(exits, "of_containers", lambda *_: [ended])
+    records = collect.collect(Host({"bin_dir": str(tmp_path), "kube_config_dir": str(tmp_path)}))
+    assert [each["kind"] for each in records if each["component"] == "kube-proxy"] == [kind]

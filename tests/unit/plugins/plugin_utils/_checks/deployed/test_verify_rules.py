@@ -282,6 +282,11 @@ def test_kubelet_not_running_is_suppressed_if_the_api_server_rejects_its_credent
     assert found["n1"][0] == ["kubelet_refused"]
 
 
+def test_expired_certificate_is_reported_in_place_of_the_rejection_that_it_causes():
+    found = explained(n1={"kubelet_refused": "block", "certificate_expires": "block"})
+    assert found["n1"][0] == ["certificate_expires"]
+
+
 def test_warning_never_suppresses_a_blocking_finding():
     found = explained(
         n1={"cluster_dns_silent": "block"},
