@@ -66,7 +66,10 @@ def _edit(metadata: Any) -> dict[str, str]:
     """Describe the last change of an object of kubeadm or `kubectl apply` by another tool, under the key "edit"."""
     for each in metadata.get("managedFields") or () if _creator(metadata) else ():
         fields = [
-            name[2:] for name in each.get("fieldsV1", ()) if name not in ("f:metadata", "f:status")
+            f"{name[2:]}{inner.replace('f:', '.', 1) * inner.startswith('f:')}"
+            for name, below in each.get("fieldsV1", {}).items()
+            if name not in ("f:metadata", "f:status")
+            for inner in below or ("",)
         ]
         if fields and not each.get("subresource") and each.get("manager") not in _USUAL:
             return {

@@ -91,9 +91,9 @@ def _related(message: str, fix: Fix, host: str, found: Sequence[Evidence]) -> It
     conclusive = [each for each in here if each.is_conclusive]
     # A finding that tells how to find its cause does not know it. Only then is weaker evidence of use.
     candidates = here if any(each["purpose"] == DIAGNOSE for each in fix.commands) else conclusive
-    about = [
-        each for each in candidates if _is_named(each, fix.text if each.kind == FIREWALL else named)
-    ]
+    # The text of a fix names the suspects. That is enough for a firewall rule or an edit, which are rare.
+    texts = {FIREWALL: fix.text, EDIT: f"{named} {fix.text}"}
+    about = [each for each in candidates if _is_named(each, texts.get(each.kind, named))]
     return dict.fromkeys(
         [
             *(each for each in here if each.kind == DISK),

@@ -70,3 +70,10 @@ def test_a_command_that_follows_a_manual_step_keeps_its_heading():
         "mount_noexec", "It is noexec.", "Edit /etc/fstab.", [restart("kubelet", "Then")]
     )
     assert added([manual])[0] == manual
+
+
+def test_an_edit_is_evidence_if_the_fix_suspects_the_object():
+    edit = line("edit", "coredns", "kubectl-patch changed its spec.selector", "n2")
+    dns = block("cluster_dns_silent", "No reply.", "Check coredns.", [journal("kubelet")])
+    assert "spec.selector" in added([dns], edit)[0]["message"]
+    assert added([DOWN], edit) == (DOWN, [edit])
