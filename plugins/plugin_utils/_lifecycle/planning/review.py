@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -36,6 +36,7 @@ from ..options import AUTO_APPROVE
 from ..steps.install import Install
 from ..steps.rollback import Rollback
 from ..view import View
+from . import markdown
 from .proposal import Proposal
 
 _WAIT = ("Another run is changing this cluster.", "Wait until it has finished.")
@@ -73,7 +74,7 @@ class Review:
             summary = result.of(
                 made._replace(steps=(), refused=((stale, ""),)), findings, settings.lines
             )
-            self._report(folder, summary)
+            self._report(folder, summary, stale)
             raise RefusedError(
                 Fix("The saved plan is out of date.", [on_control_node(PLAN)]),
                 f"{stale} Nothing was changed. Plan again, and review the new plan.",
@@ -82,7 +83,8 @@ class Review:
         made = left
         if not self.arguments["apply"] and operation.is_running(folder):
             made, proposal = _while_running(made, proposal)
-        self._show(made, proposal)
+        shown = "\n".join(self._lines(made, proposal))
+        self.say(shown)
         summary = result.of(
             made,
             findings,
@@ -90,7 +92,7 @@ class Review:
             any(each.fix for each in settings.open.values()),
             settings.changed.compared and not settings.uncompared,
         )
-        self._report(folder, summary)
+        self._report(folder, summary, shown)
         if made.refused and not made.steps:
             journal.note_cause("".join(text.refusals(made.refused[:1])))
             raise RefusedError(
@@ -165,13 +167,17 @@ class Review:
         given = view.extra.get(reset.VARIABLE)
         reset.named(name, given, self.display, "it" if len(hosts) == 1 else "them")
 
-    def _report(self, folder: Path, summary: Mapping[str, Any]) -> None:
+    def _report(self, folder: Path, summary: Mapping[str, Any], shown: str) -> None:
         if not self.check_mode:
             git.protect(folder)
             result.STATE.write(folder, result.STATE.dumps(summary))
+            try:
+                markdown.write(folder, summary, shown)
+            except OSError as exc:
+                self.display.warning(f"Cannot write {folder / markdown.FILE}: {exc.strerror}.")
         self.say(f"RESULT: {summary['outcome']}\n")
 
-    def _show(self, made: model.Plan, proposal: Proposal) -> None:
+    def _lines(self, made: model.Plan, proposal: Proposal) -> Iterator[str]:
         settings = proposal.view.settings
         review = [
             *text.settings(settings.lines, settings.uncompared),
@@ -185,7 +191,7 @@ class Review:
         if (now := proposal.view.situation).fix and _WAIT not in made.refused:
             # Print the diagnosis without its fix if the plan shows that fix below, as a step or as a refusal.
             planned = now.diagnosis.blocks or made.steps
-            self.say(f"\nDIAGNOSIS: {now.message}" if planned else f"\n{now.text}")
+            yield f"\nDIAGNOSIS: {now.message}" if planned else f"\n{now.text}"
         times = run.times(proposal.view.folder)
         # converge plans the installation of a cluster without state files, and another run may be about to write them.
         is_first = self.arguments.get("converge") and proposal.view.record is None
@@ -195,7 +201,7 @@ class Review:
         lines = text.lines(
             made, times, compared, proposal.findings, review, settings.open, settings.uncompared
         )
-        self.say("\n".join(["", *lines, *text.offer(made, proposal.optional_step), ""]))
+        yield from ("", *lines, *text.offer(made, proposal.optional_step), "")
 
 
 def _while_running(made: model.Plan, proposal: Proposal) -> tuple[model.Plan, Proposal]:

@@ -413,3 +413,16 @@ def test_plan_warns_of_invalid_settings_that_would_stop_apply_at_preflight(direc
     assert planned.returncode == 0, planned.stdout
     stops = [line for line in planned.stdout.splitlines() if line.startswith("APPLY WILL STOP")]
     assert stops == ["APPLY WILL STOP: Not a list."]
+
+
+def test_plan_for_a_pull_request_keeps_text_as_text_and_masks_secrets(directory):
+    message = "```` <img src=x> https://user:hunter2hunter2@example.org/a"
+    problem = {"id": "x", "severity": "block", "message": message, "fix": "Fix."}
+    given = json.dumps({"differences": {"hosts": {}, "cluster": {"problems": [problem]}}})
+    run(directory, "plan.yml", "-e", given, "--check")
+    assert not (directory / "reports").exists()
+    run(directory, "plan.yml", "-e", given)
+    head, block = (directory / "reports" / "plan.md").read_text().split("\n`````text\n")
+    assert head == "## Plan: `refused`\n\n0 steps, 1 refusal.\n"
+    assert "REFUSED: ```` <img src=x> https://" in block and block.endswith("\n`````\n")
+    assert "hunter2" not in block
