@@ -21,6 +21,7 @@
         init_nodes: "{{ k8n_nodes | default([]) }}"
         init_control_plane: "{{ k8n_control_plane | default([]) }}"
         init_etcd: "{{ k8n_etcd | default([]) }}"
+        init_workers: "{{ k8n_workers | default([]) }}"
         init_naming: "{{ k8n_naming | default('') }}"
         init_zones: "{{ k8n_zones | default([]) }}"
         init_user: "{{ k8n_user | default('') }}"

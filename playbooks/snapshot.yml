@@ -131,6 +131,12 @@
         - name: Copy the snapshot to other hosts
           ansible.builtin.import_tasks: __internal/tasks/copies.yml
           when: __k8n_store.hosts | length > 0
+
+        - name: Upload the snapshot
+          k8n.cluster.__internal.backup.snapshot_store:
+            state: uploaded
+            name: "{{ __k8n_stored.path }}"
+          when: __k8n_store.uploads
       always:
         - name: Delete the temporary files from the host
           ansible.builtin.file:

@@ -32,7 +32,7 @@ KNOWN = frozenset(
     name for name in (*_INTERNAL, *playbook_options.declared()) if name.startswith(PREFIX)
 )
 # List variables whose entries may be separated by commas as well as by spaces.
-_LISTS = ("k8n_nodes", "k8n_control_plane", "k8n_etcd")
+_LISTS = ("k8n_nodes", "k8n_control_plane", "k8n_etcd", "k8n_workers")
 _ADDRESS = re.compile(r"[0-9A-Fa-f]*[.:][0-9A-Fa-f.:,/-]*")
 _OPTION = re.compile(r"^ {6}(\w+_\w+):$", re.MULTILINE)
 _NEAR = 0.92

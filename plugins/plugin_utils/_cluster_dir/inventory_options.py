@@ -17,6 +17,7 @@ import yaml
 
 from .._inventory.given import EVERYBODY, HIGHEST_PORT
 from .._inventory.names import is_login
+from .._inventory.options import WORKERS
 from .._text.outside import OutsideError, bounded, show
 from .mistakes import InitError
 
@@ -24,6 +25,7 @@ from .mistakes import InitError
 VARIABLES = {
     "control_plane": "k8n_control_plane",
     "etcd": "k8n_etcd",
+    "workers": "k8n_workers",
     "naming": "k8n_naming",
     "zones": "k8n_zones",
     "user": "k8n_user",
@@ -31,7 +33,7 @@ VARIABLES = {
     "jump_host": "k8n_jump_host",
 }
 ALLOW_EVEN = "allow_even_etcd"
-_OPTIONS = ("control_plane", "etcd", ALLOW_EVEN, "naming", "zones", "bastion", "vars")
+_OPTIONS = ("control_plane", "etcd", "workers", ALLOW_EVEN, "naming", "zones", "bastion", "vars")
 _SEPARATOR = re.compile(r"[,\s]+")
 
 
@@ -69,8 +71,8 @@ def options(requested: Mapping[str, Any]) -> dict[str, Any]:
                 found["bastion"] = value
             elif name == "zones":
                 found["zones"] = _zones(value)
-            elif name == "naming":
-                found["naming"] = value
+            elif name == "naming" or (name == "workers" and value in WORKERS):
+                found[name] = value
             else:
                 found[name] = _count_or_list(value)
         except (ValueError, OutsideError) as exc:
@@ -145,7 +147,7 @@ def renamed(mistakes: Iterable[str]) -> list[str]:
     names = {
         "nodes": "k8n_nodes",
         "bastion": VARIABLES["jump_host"],
-        **{option: VARIABLES[option] for option in ("control_plane", "etcd", "naming", "zones")},
+        **{option: name for option, name in VARIABLES.items() if option in _OPTIONS},
     }
     pattern = re.compile(rf"^({'|'.join(names)})\b")
     return [

@@ -47,6 +47,8 @@ VARIABLES = (
 )
 _NAMED = 5
 _LISTED = 12
+# Enough hosts for three dedicated control plane hosts and two workers.
+_MANY = 5
 _ROLES = {"kube_control_plane": "control plane", "etcd": "etcd", "kube_node": "worker"}
 
 NOTHING_GIVEN = (
@@ -145,6 +147,17 @@ def contradicted(marked: Sequence[str], hosts: Sequence[Target]) -> list[str]:
     return [f"{VARIABLE}: {mistake}."] if mistake else []
 
 
+def in_both_roles(options: Mapping[str, Any], hosts: Sequence[Target]) -> list[str]:
+    """Return an error if the list in k8n_workers has a control plane host."""
+    both = [host.name for host in hosts if {"kube_control_plane", "kube_node"} <= {*host.groups}]
+    if not (both and isinstance(options.get("workers"), list)):
+        return []
+    return [
+        f"k8n_workers: {some(both)} would also be in the control plane; expected only other hosts. Remove them from "
+        "the list, choose others with k8n_control_plane, or leave out k8n_workers to run pods on every host."
+    ]
+
+
 def jump(variables: Mapping[str, Any]) -> str:
     """Return the bastion as an ssh:// destination, or "" if its variables lack the user or the address."""
     user, there = variables.get("ansible_user"), target("", variables)
@@ -180,6 +193,11 @@ def overview(hosts: Sequence[Target]) -> str:
         for host in ordered[:_LISTED]
     ]
     more = [f"and {len(hosts) - len(rows)} more"] if hosts[_LISTED:] else []
+    if len(hosts) >= _MANY and sum("kube_control_plane" in host.groups for host in hosts) == 1:
+        more.append(
+            "With one control plane host, its failure stops the Kubernetes API. For a new cluster with three that run "
+            "no other pods, add: -e k8n_control_plane=3 -e k8n_workers=exclude_control_plane"
+        )
     return "\n".join(
         [
             f"The inventory has {counted(len(hosts))}:",

@@ -4,6 +4,7 @@
 init_nodes: []
 init_control_plane: []
 init_etcd: []
+init_workers: []
 init_naming: ""
 init_zones: []
 init_user: ""

@@ -48,6 +48,14 @@ argument_specs:
         type: raw
         default: []
         version_added: 0.1.0
+      init_workers:
+        description:
+          - The workers, such as V(exclude_control_plane); see O(k8n.cluster.ip_list#inventory:workers).
+          - A list must have no control plane host.
+          - The playbook variable is C(k8n_workers).
+        type: raw
+        default: []
+        version_added: 0.6.0
       init_naming:
         description:
           - Pattern for host names; see O(k8n.cluster.ip_list#inventory:naming).

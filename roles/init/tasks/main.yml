@@ -7,6 +7,7 @@
     nodes: "{{ init_nodes }}"
     control_plane: "{{ init_control_plane }}"
     etcd: "{{ init_etcd }}"
+    workers: "{{ init_workers }}"
     allow_even_etcd: "{{ allow_even_etcd | default(false) }}"
     naming: "{{ init_naming }}"
     zones: "{{ init_zones }}"

@@ -50,6 +50,9 @@ argument_specs:
       k8n_etcd:
         description: Number or list of etcd members, as in C(ip_list).
         type: raw
+      k8n_workers:
+        description: The workers, as in C(ip_list). C(exclude_control_plane) gives a dedicated control plane.
+        type: raw
       allow_even_etcd:
         description: Accept an even number of etcd members. Written to the inventory, as in C(ip_list).
         type: bool
@@ -267,7 +270,12 @@ argument_specs:
       - "Common options: C(k8n_snapshot_hosts), C(k8n_snapshot_recipients)."
       - See C(docs/backup.md).
     options: &snapshot
-      <<: [*store]
+      <<:
+        - *store
+        - &identity
+          k8n_snapshot_identity:
+            description: Private key file that decrypts the snapshot.
+            type: path
       k8n_snapshot_recipients:
         description: Public keys that encrypt snapshots.
         type: list
@@ -276,6 +284,9 @@ argument_specs:
         description: Snapshots to keep of each kind, 0 for all; in C(group_vars/all) or with C(-e).
         type: int
         default: 5
+      k8n_snapshot_upload:
+        description: Command that uploads each encrypted snapshot of C(snapshot), with C({file}) for its path.
+        type: raw
 
   plan:
     short_description: Show the steps that make the cluster match the inventory
@@ -327,10 +338,6 @@ argument_specs:
           k8n_snapshot:
             description: Snapshot file; for C(restore), also C(latest).
             type: str
-        - &identity
-          k8n_snapshot_identity:
-            description: Private key file that decrypts the snapshot.
-            type: path
       k8n_restore_cluster:
         description: Name of the cluster directory, which confirms a restore without a prompt; only with C(-e).
         type: str
@@ -352,7 +359,6 @@ argument_specs:
         - *snapshot
         - *between
         - *lock
-        - *identity
         - *workloads
         - *closing
         - k8n_rollback:

@@ -25,6 +25,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots impor
     age,
     coverage,
     store,
+    upload,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import (
     Options,
@@ -45,7 +46,7 @@ class ActionModule(ControllerAction):
         "state": {
             "type": "str",
             "required": True,
-            "choices": ["prepared", "stored", "copied", "opened"],
+            "choices": ["prepared", "stored", "copied", "uploaded", "opened"],
         },
         "name": {"type": "str", "default": ""},
         "hosts": {"type": "list", "elements": "str", "default": []},
@@ -71,6 +72,10 @@ class ActionModule(ControllerAction):
                 if not self._task.check_mode:
                     private_file.write(options.copied, "\n".join([name, *arguments["hosts"], ""]))
                 return {"changed": True}
+            if arguments["state"] == "uploaded":
+                if not self._task.check_mode:
+                    upload.run(options.upload, Path(name), options.inventory_dir)
+                return {"changed": True}
             return self._open(options, staging, name, arguments["upload"])
         except StoreError as exc:
             raise RefusedError("", str(exc)) from exc
@@ -82,6 +87,8 @@ class ActionModule(ControllerAction):
 
     def _prepare(self, options: Options, staging: Path) -> dict[str, Any]:
         directory, recipients, _kept = options.directory, options.recipients, options.kept
+        # A repair that takes a snapshot first must not depend on the remote storage.
+        uploads = INHERITED not in os.environ and bool(options.upload)
         if not self._task.check_mode:
             git.protect(options.inventory_dir)
             store.prepare(directory, recipients)
@@ -94,7 +101,8 @@ class ActionModule(ControllerAction):
         except StateError as exc:
             # A damaged state file must not prevent a backup.
             self._display.warning(f"The snapshot will not record the cluster's settings. {exc}")
-        return {"name": name, "staging": str(staging), "cluster": cluster, "hosts": options.hosts}
+        found = {"name": name, "staging": str(staging), "cluster": cluster}
+        return {**found, "hosts": options.hosts, "uploads": uploads}
 
     def _store(
         self, options: Options, staging: Path, name: str, inventories: list[str]
@@ -113,6 +121,8 @@ class ActionModule(ControllerAction):
                 is_child_run,
                 lacking,
             )
+            if options.recipients and not is_child_run:
+                self._check_decryption(options, staging, path)
         finally:
             shutil.rmtree(staging, ignore_errors=True)
         if content.missing:
@@ -148,7 +158,18 @@ class ActionModule(ControllerAction):
             "deleted": [each.name for each in deleted],
         }
 
-    def _open(self, options: Options, staging: Path, name: str, upload: bool) -> dict[str, Any]:
+    def _check_decryption(self, options: Options, staging: Path, path: Path) -> None:
+        """Open the stored file with the private key, if one is given, before it replaces an older snapshot."""
+        try:
+            identity = options.identity_file(self._loader)
+        except StoreError as exc:
+            # The variable is often set for all clones, while only some have the key.
+            self._display.warning(f"The decryption of the snapshot was not tested. {exc}")
+            return
+        if identity:
+            store.load(path, staging, identity)
+
+    def _open(self, options: Options, staging: Path, name: str, for_host: bool) -> dict[str, Any]:
         path = Path(name).expanduser().absolute()
         if not path.exists() and "/" not in name:
             cluster = deployed.identity(options.inventory_dir)
@@ -158,7 +179,7 @@ class ActionModule(ControllerAction):
         plain, content = store.load(path, staging, identity)
         encryption = content.key_files(archive.KUBERNETES).get(archive.ENCRYPTION, b"")
         return {
-            "path": str(store.for_upload(plain, staging) if upload else plain),
+            "path": str(store.for_upload(plain, staging) if for_host else plain),
             "encryption_keys": encryption_keys(encryption.decode(errors="replace"))
             if content.encrypted
             else [],

@@ -81,6 +81,7 @@ class ActionModule(ControllerAction):
         "goes_on": {"type": "bool", "default": False},
         "control_plane": {"type": "raw"},
         "etcd": {"type": "raw"},
+        "workers": {"type": "raw"},
         "naming": {"type": "str", "default": ""},
         "zones": {"type": "raw"},
         "user": {"type": "str", "default": ""},
@@ -176,6 +177,8 @@ class ActionModule(ControllerAction):
         dropped = nodes.dropped(_known(loader, place), hosts) if hosts is not None else ""
         if dropped and nodes.FILE not in overwrite:
             mistakes.append(dropped)
+        if hosts and options and "workers" in wished:
+            mistakes += nodes.in_both_roles(options, hosts)
         notes = [ignored] if ignored else []
         if hosts and not inventory.is_file():
             notes += _renamed(loader, place, hosts)

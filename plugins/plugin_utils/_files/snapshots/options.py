@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -22,9 +23,9 @@ from ..._text.outside import show
 
 DIRECTORY, KEPT, MAX_AGE = "k8n_snapshot_dir", "k8n_snapshots_kept", "k8n_snapshot_max_age_hours"
 RECIPIENTS, IDENTITY = "k8n_snapshot_recipients", "k8n_snapshot_identity"
-
-
-HOSTS = "k8n_snapshot_hosts"
+HOSTS, UPLOAD = "k8n_snapshot_hosts", "k8n_snapshot_upload"
+# Stands for the snapshot's path in the upload command.
+FILE = "{file}"
 
 
 class StoreError(Exception):
@@ -83,6 +84,26 @@ class Options:
                 f"{HOSTS} has {show(unknown[0])}; expected names of inventory hosts. Correct the name, or add the host."
             )
         return [*map(str, names)]
+
+    @property
+    def upload(self) -> list[str]:
+        """The words of the upload command, if there is one."""
+        value = self._value(UPLOAD, None) or []
+        try:
+            words = [*map(str, value)] if isinstance(value, list) else shlex.split(str(value))
+        except ValueError as exc:
+            raise StoreError(f"{UPLOAD} is not a command: {exc}. Balance its quotes.") from exc
+        # Do not quote the value, which may have a password.
+        if words and not any(FILE in each for each in words):
+            raise StoreError(
+                f"{UPLOAD} has no {FILE}; expected a command such as: rclone copy {FILE} remote:backups"
+            )
+        if words and not self.recipients:
+            raise StoreError(
+                f"{UPLOAD} uploads only encrypted snapshots, because a snapshot has every key of the cluster. Set "
+                f"{RECIPIENTS} to the public key from age-keygen."
+            )
+        return words
 
     @property
     def copied(self) -> Path:

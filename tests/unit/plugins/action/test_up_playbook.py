@@ -321,3 +321,19 @@ def test_init_reads_an_encrypted_inventory_or_asks_for_the_password(tmp_path: Pa
     done = isolated_ansible.ansible(tmp_path, *init, ANSIBLE_VAULT_PASSWORD_FILE="password")
     assert done.returncode == 0, done.stdout
     assert (directory / "cluster.k8n.yml").read_text() == inventory
+
+
+def test_advice_for_many_hosts_gives_a_dedicated_control_plane(tmp_path: Path) -> None:
+    kubespray_inside(tmp_path / "cluster")
+    (tmp_path / "cluster" / "site.yml").write_text(
+        FAILING_SITE.replace("{{ ip }}", "{{ 'kube_node' in group_names }}")
+    )
+    (tmp_path / "keys").write_text(f"10.1.1.* ssh-ed25519 {KEY}\n")
+    given = ("-e", "k8n_nodes=10.1.1.2-6", "-e", "k8n_known_hosts=keys")
+    done = up(tmp_path, *given, "-e", "k8n_workers=10.1.1.2-6")
+    assert "k8n_workers: node-10-1-1-2 would also be in the control plane" in done.stdout
+    assert not (tmp_path / "cluster" / "cluster.k8n.yml").exists()
+    advice = re.search(r"add: (-e .*)", up(tmp_path, *given).stdout)
+    done = up(tmp_path, *given, *advice[1].split())
+    assert re.findall(r"node-10-1-1-(\d) True ", done.stdout) in (["5", "6"], ["6", "5"])
+    assert "With one control plane host" not in done.stdout

@@ -200,3 +200,15 @@ def test_prompt_repeats_until_the_answer_is_valid():
     assert Person(False).answers(dict.fromkeys(inventory_options.VARIABLES, "x")) == dict.fromkeys(
         inventory_options.VARIABLES, "x"
     )
+
+
+@pytest.mark.parametrize(
+    ("given", "wanted"),
+    [
+        ("exclude_control_plane", "exclude_control_plane"),
+        ("10.1.1.5-6,db", ["10.1.1.5-6", "db"]),
+        (["a"], ["a"]),
+    ],
+)
+def test_workers_are_a_keyword_or_a_list(given, wanted):
+    assert inventory_options.options({"workers": given}) == {"workers": wanted}
