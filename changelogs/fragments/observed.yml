@@ -1,3 +1,5 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 minor_changes:
   - preflight and plan - render and parse Kubespray's templates with your variables (``template_fails``). To accept a

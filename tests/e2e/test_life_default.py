@@ -24,6 +24,7 @@ from stages import (
     recovery,
     rollback,
     settings,
+    upload,
     verification,
     workers,
 )
@@ -50,6 +51,7 @@ STAGES = [
     Stage(rollback.bad_runtime_spec),
     Stage(rollback.bad_flannel_setting),
     Stage(settings.feature_gate_and_addon),
+    Stage(upload.uploaded_snapshot),
     Stage(guards.guards),
     Stage(verification.workload_test),
     Stage(verification.starting_pod),
