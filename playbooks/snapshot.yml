@@ -136,7 +136,7 @@
           k8n.cluster.__internal.backup.snapshot_store:
             state: uploaded
             name: "{{ __k8n_stored.path }}"
-          when: __k8n_store.uploads
+          when: __k8n_store.uploads is true
       always:
         - name: Delete the temporary files from the host
           ansible.builtin.file:

@@ -62,7 +62,7 @@ def collect(places: Places, name: str, timeout: float) -> dict[str, Any]:
     return {
         "service": kubelet,
         "health": _health(places.config) if kubelet == "active" else None,
-        "said": logs.last_error(logs.journal("-u", "kubelet.service")) or None
+        "said": logs.of_last_run(logs.journal("-u", "kubelet.service")) or None
         if kubelet not in (None, "active", "inactive")
         else None,
         "engine": [

@@ -128,7 +128,7 @@ def _units(now: float, began: float) -> Iterator[Record]:
         unit = f"--unit={name}.service"
         if exits.has_failed(state):
             own = logs.journal(f"_SYSTEMD_INVOCATION_ID={state.get('InvocationID')}")
-            error = logs.last_error(own) or logs.last_error(logs.journal(unit, "--boot")[-200:])
+            error = logs.last_error(own) or logs.of_last_run(logs.journal(unit, "--boot"))
             source = f"{name}.service exited with status {state.get('ExecMainStatus')}"
             yield _record(EXIT, name, source, error or "its journal has no error")
         elif state.get("ActiveState") != "inactive":
@@ -137,7 +137,7 @@ def _units(now: float, began: float) -> Iterator[Record]:
     for unit in [line.split()[0] for line in listed.splitlines() if line.strip()][:5]:
         name = unit.rpartition(".")[0]
         entries = [] if name in exits.UNITS else logs.journal("--unit", unit, since)
-        if error := logs.last_error(entries):
+        if error := logs.of_last_run(entries):
             is_old = max(each.at for each in entries) < began
             yield _record(OLD if is_old else ERROR, name, f"{unit} failed", error)
 

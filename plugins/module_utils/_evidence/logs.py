@@ -106,6 +106,16 @@ def last_error(entries: Iterable[Entry]) -> str:
     return plain(static_pod.most_relevant(lines))
 
 
+def of_last_run(entries: Iterable[Entry]) -> str:
+    """Return last_error() for a unit's journal. An error of an earlier run counts only if the later ones have none."""
+    runs: list[list[Entry]] = [[]]
+    for each in entries:
+        if each.text.startswith(("Starting ", "Started ")):
+            runs.append([])
+        runs[-1].append(each)
+    return next(filter(None, map(last_error, reversed(runs))), "")
+
+
 def current_errors(entries: Iterable[Entry], now: float, since: float = 0) -> list[Error]:
     """Return the distinct errors that still occur. Those that began after `since` come first, then persistent ones."""
     alike: dict[str, list[Entry]] = {}

@@ -1226,6 +1226,9 @@ seams:
   - check: variable_overridden
     why: It needs a directory from an earlier release.
     test: tests/unit/plugins/plugin_utils/_kubespray/settings/test_overridden.py
+  - check: template_fails
+    why: The fault is in the variables of the whole cluster.
+    test: tests/unit/plugins/plugin_utils/_kubespray/test_rehearsal.py
   - check: control_path_shared
     why: The fault is in the SSH settings of the whole run.
     test: tests/unit/plugins/plugin_utils/_checks/control_node/test_ssh.py

@@ -231,11 +231,14 @@ class Templates:
         return missing if 2 * len(missing) < len(expected) else []
 
     def _survives(self, edit: Edit) -> bool:
-        """Return whether an entry that the template lacks survives a Kubespray run, because kubeadm generates it."""
+        """Return whether kubeadm has generated an entry that the template lacks, now or with the earlier values."""
         # The other fields of a manifest are compared from its text.
         if not edit.is_flag:
             return bool(edit.component)
-        return not edit.written and bool(_OF_KUBEADM.fullmatch(f"{edit.name}={edit.value}"))
+        rendered = (dict(each[edit.path]) for each in self._accepted if edit.path in each)
+        return any(edit.name not in each for each in rendered) and bool(
+            _OF_KUBEADM.fullmatch(f"{edit.name}={edit.value}")
+        )
 
     def _of_run(self) -> dict[str, Any]:
         """Return {name: UNKNOWN} for each string variable in the templates whose value may differ in the real run.

@@ -105,8 +105,8 @@ def settings(kubespray: Kubespray, cluster: Cluster) -> dict[str, Any]:
         "api_endpoint": api_endpoint.read(kubespray.path, values),
         "dns": dns.read(kubespray.path, values, cluster.extra_vars),
         "prerequisites": prerequisites.read(values),
-        "containerd_snapshotter": values.text("containerd_snapshotter"),
         "containerd_selinux": values.flag("containerd_enable_selinux"),
+        "containerd_snapshotter": values.text("containerd_snapshotter"),
     }
 
 

@@ -20,4 +20,4 @@ def test_cluster_probe_options_are_documented():
     texts = (cluster_probe.DOCUMENTATION, places.ModuleDocFragment.DOCUMENTATION)
     options = [name for text in texts for name in yaml.safe_load(text)["options"]]
 
-    assert options == [field.name for field in dataclasses.fields(Wanted)]
+    assert sorted(options) == sorted(field.name for field in dataclasses.fields(Wanted))

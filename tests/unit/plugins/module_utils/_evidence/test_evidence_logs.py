@@ -89,3 +89,17 @@ def test_systemds_own_lines_do_not_hide_the_reason_for_an_exit():
 def test_container_log_is_read_with_its_times(tmp_path):
     (tmp_path / "0.log").write_text("2027-01-15T08:00:00.5Z stderr F Error: no  such file\n")
     assert logs.container(str(tmp_path / "0.log")) == [Entry(NOW, "Error: no such file")]
+
+
+def test_error_of_an_earlier_run_does_not_explain_the_last_exit():
+    cause = (
+        "kubelet.service: Failed at step EXEC spawning /opt/bin/kubelet: No such file or directory"
+    )
+    lines = [
+        'E0108 15:41:00.000000 7 pod_workers.go:1] "Error syncing pod, skipping"',
+        "Started kubelet.service - Kubernetes Kubelet Server.",
+        cause,
+        "kubelet.service: Main process exited, code=exited, status=203/EXEC",
+        "Started kubelet.service - Kubernetes Kubelet Server.",
+    ]
+    assert logs.of_last_run(logs.Entry(0, each) for each in lines) == cause

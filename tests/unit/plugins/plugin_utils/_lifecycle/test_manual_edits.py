@@ -99,6 +99,13 @@ def test_previously_deployed_and_run_time_computed_values_are_not_reported_as_ed
     assert not manual_edits.find(history({"kubelet_max_pods": 99}, {}), files).lines
 
 
+@pytest.mark.parametrize(("live", "is_edit"), [("NodeRestriction", False), ("AlwaysDeny", True)])
+def test_default_of_kubeadm_is_no_edit_when_a_new_setting_replaces_it(live, is_edit):
+    files = {"one": {API: {"--enable-admission-plugins": live}}}
+    new = {"kube_apiserver_enable_admission_plugins": ["AlwaysPullImages"]}
+    assert bool(manual_edits.find(history({}, new), files).lines) is is_edit
+
+
 def test_overwriting_a_value_templated_from_host_facts_needs_no_confirmation():
     given = {"kubelet_config_extra_args": {"podsPerCore": "{{ ansible_processor_vcpus }}"}}
     assert not manual_edits.find(

@@ -384,7 +384,8 @@ def test_following_the_refusal_for_a_lost_member_of_kubeadms_etcd_leads_to_a_pla
         found = probe_results(removed)
         for host in HOSTS:
             found[host]["etcd"]["urls"] = []
-        return plan(with_members(ONE, HEAD, hosts=(ONE, HEAD), found=found), ONE, HEAD)
+        inventory = with_members(ONE, HEAD, hosts=(ONE, HEAD), found=found)
+        return plan(inventory, ONE, HEAD, forecast={TWO: DRAIN})
 
     ((_message, fix),) = without_two().refused
     assert "etcdctl.sh member remove" in fix
