@@ -22,8 +22,8 @@ _MAX_OUTPUT = 2**29
 # Controllers write these all the time, or they stand for data and work instead of configuration.
 _PASSING = (
     "BlockAffinity", "CertificateSigningRequest", "CiliumEndpoint", "CiliumEndpointSlice", "CiliumIdentity",
-    "CiliumNode", "ControllerRevision", "CSINode", "Event", "IPAddress", "IPAMBlock", "IPAMHandle", "Lease", "Node",
-    "PersistentVolume", "Pod", "VolumeAttachment",
+    "CiliumNode", "ControllerRevision", "CSINode", "Event", "IPAddress", "IPAMBlock", "IPAMHandle", "Job", "Lease",
+    "Node", "PersistentVolume", "Pod", "VolumeAttachment",
 )  # fmt: skip
 
 

@@ -112,7 +112,9 @@ def candidates(context: PlanContext) -> Iterator[Candidate | Refusal]:
     }
     # Also recognize etcd members by host name, because a member's address in etcd may differ from the node's address
     # and from the one in deployed.json.
-    written = {member.name for member in (record.etcd if record else ())}
+    # The user removes a member of kubeadm-managed etcd by hand, so there only the running members count.
+    recorded = record.etcd if record and not cluster.etcd_state.in_pods else ()
+    written = {member.name for member in recorded}
     member_at |= {*cluster.etcd, *written}
     # The members that an earlier step of this plan removes from etcd, so that their nodes may be removed too.
     free = {*change.leave, *written} - {*change.wanted} if change else set()

@@ -222,7 +222,10 @@ def test_cluster_state_is_read_with_kubectl_get_raw_and_no_cache_directory(place
             "/version",
             "/api/v1/nodes?limit=500",
             f"/api/v1/{system}/pods?limit=500",
-            f"{apis}/apps/v1/{system}/daemonsets?limit=500",
+            *(
+                f"{apis}/apps/v1/{system}/{kind}?limit=500"
+                for kind in ("daemonsets", "daemonsets", "deployments")
+            ),
             f"{apis}/apps/v1/{system}/deployments?labelSelector=k8s-app%3Dkube-dns&limit=500",
             f"{apis}/policy/v1/poddisruptionbudgets?limit=500",
             f"{apis}/networking.k8s.io/v1/{system}/networkpolicies?limit=500",

@@ -13,6 +13,7 @@ import tarfile
 
 import pytest
 import yaml
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import templates
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.prediction import rehearsal
 from ansible_collections.k8n.cluster.tests.unit import kubespray_defaults, real_kubespray
@@ -53,6 +54,14 @@ def test_the_variable_that_breaks_a_file_is_named(variables, file, error):
     assert (found.variable, file in found.file, error in found.error) == (*variables, True, True), (
         found
     )
+
+
+def test_preflight_blocks_with_the_missing_variable():
+    given = {"kube_webhook_token_auth": True}
+    values = kubespray_defaults.chosen(**given).values("one")
+    (found,) = templates.evaluate(real_kubespray.ROOT, [values], given)
+    assert (found["id"], found["severity"]) == ("template_fails", "block")
+    assert found["fix"] == "Set kube_webhook_token_auth_url, or remove kube_webhook_token_auth."
 
 
 @pytest.mark.slow

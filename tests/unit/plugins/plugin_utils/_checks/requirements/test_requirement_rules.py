@@ -149,7 +149,7 @@ FAULTS = {
         "cilium_deploy_additionally: true",
         f"{CILIUM}, kube_network_plugin_multus: true",
         "gateway_api_enabled: true, gateway_api_channel: experimental",
-        "kube_network_plugin_multus: true, groups: {k8s_cluster: [w, c], kube_control_plane: [c]}",
+        "groups: {k8s_cluster: [w, c], kube_control_plane: [c]}, kube_network_plugin_multus: true",
         f"{CILIUM}, gateway_api_enabled: true, cilium_gateway_api_enabled: true",
         f"{CILIUM}, cilium_pool_cidr: 10.0.0.0/8",
         f"{CILIUM}, {NATIVE}, cilium_enable_ipv4: true",
