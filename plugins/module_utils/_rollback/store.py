@@ -70,8 +70,8 @@ class Store:
     def save(self, patterns: Iterable[str], watched: Sequence[str] = (), **state: object) -> bool:
         """Copy the files that match the glob patterns. Return whether anything was added.
 
-        Of the files that match `watched`, only the size and time are recorded. A resumed change keeps the copies, that
-        record and the `state` of its first attempt.
+        Of the files that match `watched`, only a digest is recorded, or the size and time of a large one. A resumed
+        change keeps the copies, that record and the `state` of its first attempt.
         """
         self._create()
         before = self.read()
@@ -224,7 +224,13 @@ def _stamps(patterns: Iterable[str]) -> dict[str, object]:
     for path in _matching(patterns):
         # A program may delete its temporary file meanwhile.
         with suppress(FileNotFoundError):
-            found[path] = os.readlink(path) if os.path.islink(path) else _stamp(os.stat(path))
+            if os.path.islink(path):
+                found[path] = os.readlink(path)
+            elif os.path.getsize(path) > _LARGE_BYTES:
+                found[path] = _stamp(os.stat(path))
+            else:
+                # Kubespray writes some files again in every run, with the same content.
+                found[path] = _digest(Path(path))
     return found
 
 

@@ -135,6 +135,7 @@ def test_watched_and_large_files_are_reported_but_never_restored(etc):
     (etc / "passwd").write_text("root\n")
     store = Store("1", etc.parent / "copies")
     store.save([f"{etc}/*.conf"], [f"{etc}{TREE}"])
+    os.utime(etc / "passwd", (0, 0))
     assert store.changed_without_copy() == []
     for name in ("backup.conf", "passwd", "group", "a.conf", "new.conf"):
         (etc / name).write_text("changed\n")
