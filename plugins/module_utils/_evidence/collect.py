@@ -38,6 +38,8 @@ _DIRECTORIES = (
 _FULL_BYTES, _FULL_SHARE = 2**29, 0.05
 # The reasons of events that only repeat a pod's state.
 _DERIVED = ("BackOff", "NodeNotReady", "DNSConfigForming")
+# A container was stopped by SIGKILL or SIGTERM, and not for lack of memory. Its own log does not have the cause.
+_STOPPED = ("status 137", "status 143")
 _DROPPED = re.compile(
     r"\[([1-9]\d*):\d+\] (-A (?!KUBE-|cali|CILIUM|FLANNEL|CNI-).* -j (?:DROP|REJECT).*)"
     r"|(.*)counter packets ([1-9]\d*) bytes \d+ ((?:drop|reject).*)"
@@ -148,8 +150,8 @@ def _exited_containers(host: Host) -> Iterator[Record]:
         pod = "".join(each.log.split("/")[-3:-2]).partition("_")[2].rpartition("_")[0]
         source = f"container {each.name} of pod {pod or each.group} exited with {each.status}"
         error = logs.last_error(logs.container(each.log))
-        # A container that says nothing was stopped from outside, so other sources are more likely to have the cause.
-        yield _record(EXIT if error else ERROR, each.name, source, error or "its log is empty")
+        kind = ERROR if each.status in _STOPPED else EXIT
+        yield _record(kind, each.name, source, error or "its log is empty")
 
 
 def _pod_logs(now: float, began: float) -> Iterator[Record]:

@@ -39,4 +39,4 @@ def uploaded_snapshot(cluster):
     well(snapshot("right.key"))
     (copy,) = (cluster.home / "offsite").iterdir()
     listed = well(cluster.shell(f"age -d -i right.key offsite/{copy.name} | tar -tz"))
-    assert "kubernetes/sa.key" in listed
+    assert "etc/kubernetes/ssl/sa.key" in listed

@@ -20,13 +20,12 @@ def test_failed_api_request_is_not_called_a_bug(tmp_path):
     ]
 
 
-@pytest.mark.parametrize(("logged", "kind"), [("", "error"), ("panic: no such flag", "exit")])
-def test_exit_is_conclusive_only_if_the_container_logged_something(
-    tmp_path, monkeypatch, logged, kind
-):
-    log = tmp_path / "0.log"
-    log.write_text(logged and f"2027-01-01T00:00:00.000000000Z stderr F {logged}\n")
-    ended = exits.Exit("kube-proxy", "pod", "1", "status 137", log=str(log))
+@pytest.mark.parametrize(
+    ("status", "kind"),
+    [("status 137", "error"), ("status 137 (OOMKilled)", "exit"), ("status 1", "exit")],
+)
+def test_exit_is_not_conclusive_if_the_container_was_stopped(tmp_path, monkeypatch, status, kind):
+    ended = exits.Exit("kube-proxy", "pod", "1", status, log=str(tmp_path / "0.log"))
     monkeypatch.setattr(exits, "of_containers", lambda *_: [ended])
     records = collect.collect(Host({"bin_dir": str(tmp_path), "kube_config_dir": str(tmp_path)}))
     assert [each["kind"] for each in records if each["component"] == "kube-proxy"] == [kind]
