@@ -23,3 +23,5 @@ bugfixes:
   - The evidence has the newest lines of the journal before systemd 254 too, and ranks errors from before the run last.
   - verify - waits for an etcd member that is only starting.
   - plan - prints the command that removes a lost member of kubeadm-managed etcd, and then plans the rest.
+  - plan - a flag that kubeadm sets by itself, such as ``--enable-admission-plugins``, is no longer called a manual edit
+    when a new setting replaces it.
