@@ -31,6 +31,7 @@ KUBESPRAY_CHECKS = {
 }  # fmt: skip
 NOT_SHOWN = {
     "cluster_needs_recovery": "it needs a cluster that has lost a host: tests/e2e/stages/recovery.py",
+    "template_fails": "it needs Kubespray's templates: test_rehearsal.py applies its fix",
     "other_cluster": "it needs two clusters: tests/e2e/stages/protections.py",
     "control_path_shared": "it needs a jump host: test_ssh.py applies its fix",
     "variable_overridden": "it needs a directory from an earlier release: test_overridden.py applies its fix",

@@ -86,10 +86,12 @@ while True:
     asked.sendto(question[:2] + bytes([129, 128, 0, 1, 0, 1, 0, 0, 0, 0]) + question[12:], address)
 """
 # The checks that must report "unknown" on every host because no kubelet has joined, each with the expected reason.
-NO_KUBELET = dict.fromkeys(
-    ("kubelet_without_api_server", "kubelet_refused"),
-    "there is no kubelet.conf on this host.",
-)
+NO_KUBELET = {
+    **dict.fromkeys(
+        ("kubelet_without_api_server", "kubelet_refused"), "there is no kubelet.conf on this host."
+    ),
+    "static_pod_not_listed": "could not compare the node's static pods with those of the API server.",
+}
 # The additional check that reports "unknown" if Kubespray is not installed. These tests must pass in both cases.
 NO_KUBESPRAY = (
     {}
@@ -294,8 +296,8 @@ def test_healthy_cluster_has_no_findings(whole: Members, cluster: Path) -> None:
     }
     # All other checks passed; the five control plane checks run only on ver1.
     passed = {place: len(checks) for place, checks in said(cluster, "passed").items()}
-    of_a_host = 28 - len(NO_KUBESPRAY)
-    assert passed == {"(cluster)": 21, "ver1": of_a_host + 5, "ver2": of_a_host, "ver3": of_a_host}
+    of_a_host = 29 - len(NO_KUBESPRAY)
+    assert passed == {"(cluster)": 22, "ver1": of_a_host + 5, "ver2": of_a_host, "ver3": of_a_host}
     assert SECRET not in ran.output
     assert not (cluster / "artifacts").exists()
     # Neither kubectl nor verify left files on the host.

@@ -12,7 +12,7 @@ mount -t tmpfs -o size=1m tmpfs /run/full
 mkdir /run/full/upper /run/full/work /run/full/root
 mount -t overlay -o lowerdir=/,upperdir=/run/full/upper,workdir=/run/full/work overlay /run/full/root
 head -c 1m /dev/zero > /run/full/upper/filled 2> /dev/null || true
-for folder in proc sys dev run; do mount --rbind /$folder /run/full/root/$folder; done
+for folder in proc sys dev run var/lib/containerd; do mount --rbind /$folder /run/full/root/$folder; done
 cd /run/full/root
 pivot_root . mnt
 umount -l /mnt

@@ -62,6 +62,7 @@ def test_preflight_blocks_with_the_missing_variable():
     (found,) = templates.evaluate(real_kubespray.ROOT, [values], given)
     assert (found["id"], found["severity"]) == ("template_fails", "block")
     assert found["fix"] == "Set kube_webhook_token_auth_url, or remove kube_webhook_token_auth."
+    assert not failures(**given, kube_webhook_token_auth_url="https://auth.example.org")
 
 
 @pytest.mark.slow
