@@ -88,6 +88,7 @@ def bad_runtime_spec(cluster):
 
 def bad_flannel_setting(cluster):
     """The new pod exits, and the rollout replaces no other one."""
+    # With K8N_E2E_BUNDLE the cluster has Calico, which does not read this variable, so nothing would fail.
     if not items(cluster, "daemonsets -n kube-system -l app=flannel"):
         pytest.skip("The setting is Flannel's, and this cluster has the bundle's Calico.")
 

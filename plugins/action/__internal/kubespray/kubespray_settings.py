@@ -98,7 +98,7 @@ class ActionModule(ControllerAction):
             judged.join(evaluate.judge(values, misshapen, root))
             if arguments["rehearse"]:
                 worker = variables.of_host((task_vars["groups"].get("kube_node") or view.hosts)[-1])
-                hosts = [values, cluster.etcd, worker][: 1 + 2 * bool(view.hosts[1:])]
+                hosts = [values, cluster.etcd, worker] if len(view.hosts) > 1 else [values]
                 # A rule's message about the same variable is more specific.
                 said = " ".join(
                     each["message"] for each in judged.problems if each["severity"] == "block"
