@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Each target does its own setup. Those that depend on `setup` need root on Debian 12 or 13.
-.PHONY: help tools check lint types unit format docs contract setup demo demo-down test test-all lock e2e e2e-all e2e-one e2e-default e2e-stacked e2e-online vm bench
+.PHONY: help tools check lint types unit format docs contract setup demo demo-down test test-all lock e2e e2e-all e2e-one e2e-default e2e-stacked e2e-production e2e-online vm bench
 
 TOOLS := .cache/tools
 # Python imports the checkout as ansible_collections.k8n.cluster through this link.
@@ -82,6 +82,9 @@ e2e-default: setup ## the life cycle of the README's cluster; STAGE=NAME runs on
 
 e2e-stacked: setup ## the life cycle of three control plane hosts; STAGE=NAME runs one stage
 	@.venv/bin/nox -s e2e -- $(if $(STAGE),'tests/e2e/test_life_stacked.py::test_stage[$(STAGE)]',--resume tests/e2e/test_life_stacked.py)
+
+e2e-production: setup ## the life cycle of docs/production.md; STAGE=NAME runs one stage
+	@.venv/bin/nox -s e2e -- $(if $(STAGE),'tests/e2e/test_life_production.py::test_stage[$(STAGE)]',--resume tests/e2e/test_life_production.py)
 
 e2e-online: setup ## deploy on four machines with internet access; see tests/e2e/README.md
 	@.venv/bin/nox -s "e2e-online(kubespray='release-2.32')"

@@ -22,6 +22,8 @@
         init_control_plane: "{{ k8n_control_plane | default([]) }}"
         init_etcd: "{{ k8n_etcd | default([]) }}"
         init_workers: "{{ k8n_workers | default([]) }}"
+        init_api_address: "{{ k8n_api_address | default('') }}"
+        init_profile: "{{ k8n_profile | default('') }}"
         init_naming: "{{ k8n_naming | default('') }}"
         init_zones: "{{ k8n_zones | default([]) }}"
         init_user: "{{ k8n_user | default('') }}"

@@ -137,6 +137,26 @@
             state: uploaded
             name: "{{ __k8n_stored.path }}"
           when: __k8n_store.uploads is true
+
+        - name: Record the snapshot on the hosts, and prune Kubespray's own snapshots
+          k8n.cluster.__internal.backup.snapshot_record:
+            taken: "{{ __k8n_stored.taken }}"
+            sha256: "{{ __k8n_stored.sha256 }}"
+            kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+            # The data of a member without a leader may be older than those snapshots.
+            etcd_backup_prefix: >-
+              {{ etcd_backup_prefix | default('/var/backups')
+                 if etcd_backup_retention_count is undefined
+                    and inventory_hostname in groups['_k8n_etcd_serving'] | default([]) else omit }}
+          loop: >-
+            {{ groups['_k8n_etcd_serving'] | default([]) + groups['_k8n_etcd_stored'] | default([])
+               + groups['_k8n_etcd_none'] | default([]) }}
+          delegate_to: "{{ item }}"
+          delegate_facts: true
+          when: __k8n_stored.is_good is true
+          # The snapshot is stored, and verify warns if no host has the record.
+          ignore_errors: true
+          ignore_unreachable: true
       always:
         - name: Delete the temporary files from the host
           ansible.builtin.file:

@@ -46,5 +46,6 @@
         groups: "{{ omit if __k8n_chosen.decided else '_k8n_undecided' }}"
         upstream_dns_servers: "{{ __k8n_chosen.variables.upstream_dns_servers | default(omit) }}"
         kube_proxy_mode: "{{ __k8n_chosen.variables.kube_proxy_mode | default(omit) }}"
+        kube_encrypt_secret_data: "{{ __k8n_chosen.variables.kube_encrypt_secret_data | default(omit) }}"
       loop: "{{ ansible_play_hosts_all if __k8n_chosen.variables or not __k8n_chosen.decided else [] }}"
       changed_when: false

@@ -25,7 +25,7 @@
     _k8n_compares_hosts: true
 
 # Before preflight, whose checks depend on these choices. If a host does not respond, preflight diagnoses it.
-- name: Choose the DNS servers and the kube-proxy mode
+- name: Choose the DNS servers, the kube-proxy mode and encryption
   ansible.builtin.import_playbook: choices.yml
 
 - name: Check the hosts, tolerating problems that prepare fixes

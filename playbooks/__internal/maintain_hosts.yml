@@ -120,6 +120,7 @@
     - &system
       name: Check whether a reboot is required
       k8n.cluster.__internal.maintenance.maintenance_probe:
+        lists_packages: "{{ _k8n_maintain.lists_packages | default(false) }}"
       timeout: 300
       register: __k8n_system
 

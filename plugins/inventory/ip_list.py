@@ -319,6 +319,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.options imp
     SUFFIXES,
     check_text,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh import known_hosts
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import (
     OutsideError,
     check_file,
@@ -387,6 +388,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
             )
             self.set_options(direct=written, var_options=self._vars)
             self._fill(cluster)
+            if arguments := known_hosts.anchored():
+                inventory.groups["all"].vars.setdefault(known_hosts.VARIABLE, arguments)
             for warning in filter(None, (*cluster.warnings, self._reach_of_all(cluster, path))):
                 self.display.warning(warning)
             self._add_departing(written, folder)

@@ -6,9 +6,11 @@
 
 from __future__ import annotations
 
+import io
 import json
 import re
 import shlex
+import subprocess
 import tarfile
 from contextlib import contextmanager
 from functools import partial
@@ -127,7 +129,13 @@ def _snapshot_lacks(cluster):
 
     This reads the snapshot archive directly, instead of trusting verify's snapshot check.
     """
-    with tarfile.open(max((cluster.directory / ".k8n/snapshots").glob("*.tar.gz"))) as tar:
+    newest = max((cluster.directory / ".k8n/snapshots").glob("*.tar.gz*"))
+    content = (
+        subprocess.check_output(["age", "-d", "-i", cluster.age_key, newest])
+        if newest.suffix == ".age"
+        else newest.read_bytes()
+    )
+    with tarfile.open(fileobj=io.BytesIO(content)) as tar:
         manifest = json.load(tar.extractfile("manifest.json"))
         recorded = json.load(tar.extractfile("cluster-directory/.k8n/deployed.json"))
     sums = cluster.said(

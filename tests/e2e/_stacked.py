@@ -28,8 +28,8 @@ class StackedCluster(LabCluster):
     Its cluster directory is inside the lab's state directory, so that checkpoints save it together with the hosts.
     """
 
-    def __init__(self, place, say):
-        super().__init__(ROOT / ".cache/e2e-stacked", "e2e-stacked", ADDRESSES)
+    def __init__(self, place, say, name="e2e-stacked", addresses=ADDRESSES):
+        super().__init__(ROOT / ".cache" / name, name, addresses)
         self.place, self.image, self._say = place, place.tools(self.gateway), say
         self.directory = self.state / "cluster"
         self.folder.mkdir(exist_ok=True)

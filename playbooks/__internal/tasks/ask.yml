@@ -26,6 +26,8 @@
     container_manager: "{{ container_manager | default(omit) }}"
     containerd_cfg_dir: "{{ containerd_cfg_dir | default(omit) }}"
     namespaces: "{{ __k8n_wanted.addon_namespaces }}"
+    api_url: "{{ __k8n_wanted.api_url }}"
+    tries_anonymous: "{{ remove_anonymous_access | default(false) }}"
     wait: "{{ _k8n_wait }}"
   # A task timeout that exceeds all of the probe's own timeouts combined. Without it, a host that accepts the SSH login
   # and then hangs or dies would block the play forever.

@@ -95,6 +95,7 @@
       - hosts: {}
         cluster: "{{ __k8n_cluster.cluster }}"
         workload: "{{ __k8n_cluster.workload }}"
+        status: "{{ __k8n_cluster.status }}"
       - __k8n_deployed
       - __k8n_drift
     checks: "{{ __k8n_whole.run.levels }}"
@@ -183,6 +184,7 @@
     nodes: "{{ __k8n_cluster.nodes }}"
     host: "{{ __k8n_cluster.api_server.host }}"
     workload: "{{ __k8n_cluster.workload.text }}"
+    status: "{{ __k8n_cluster.status }}"
     kubeconfig: "{{ '' if ansible_check_mode else (__k8n_fetched | default({})).path | default('') }}"
   when: __k8n_cluster.api_server is not none
   run_once: true

@@ -36,6 +36,10 @@ _REBOOT_QUERIES = (
     (["dnf", "needs-restarting", "-r"], 1, "Reboot is required"),
     (["zypper", "needs-rebooting"], 102, ""),
 )
+_UPDATE_QUERIES = {
+    "apt": (["apt-get", "--simulate", "dist-upgrade"], r"^Inst (\S{1,100}) "),
+    "dnf": (["dnf", "--quiet", "--cacheonly", "check-update"], r"^(\S{1,100})\.\w+\s+\d"),
+}
 _TIMEOUT_SECONDS = 30.0
 
 
@@ -90,6 +94,18 @@ def _new_kernel(root: Path) -> bool | None:
     if not booted or f"vmlinuz-{os.uname().release}" not in images:
         return None
     return max(images.values()) > int(booted[1])
+
+
+def pending_packages(manager: str) -> list[str] | None:
+    """Return the packages that an update would install, by the host's present package lists. None if unknown."""
+    if manager not in _UPDATE_QUERIES:
+        return None
+    argv, pattern = _UPDATE_QUERIES[manager]
+    done = run_read_only({"kind": "command", "argv": [*BARE, *argv]}, _TIMEOUT_SECONDS, 2**22)
+    # dnf exits with 100 if there are updates.
+    if done["rc"] not in ((0, 100) if manager == "dnf" else (0,)):
+        return None
+    return sorted({*re.findall(pattern, done["stdout"], re.MULTILINE)} - {*RUNTIME_PACKAGES})
 
 
 def _unheld() -> list[str]:

@@ -19,6 +19,7 @@ from typing import Any, Callable, Sequence, TypeVar
 from .._host import failures, processes
 from .._host.control_plane import ETCD_ENV
 from . import (
+    as_client,
     certificates,
     components,
     config_maps,
@@ -27,7 +28,9 @@ from . import (
     images,
     kubelet,
     kubernetes,
+    last_snapshot,
     loaded,
+    maintenance,
     registries,
     restore_probe,
     service,
@@ -66,6 +69,10 @@ PARTS = (
     "objects",
     "log_errors",
     "static_pods",
+    "api_address",
+    "anonymous_status",
+    "last_snapshot",
+    "reboot_required",
     "failures",
 )
 
@@ -88,6 +95,8 @@ class Wanted:
     kube_config_dir: str
     kube_cert_dir: str
     namespaces: Sequence[str] = ()
+    api_url: str = ""
+    tries_anonymous: bool = False
 
 
 def collect(wanted: Wanted) -> dict[str, Any]:
@@ -104,6 +113,8 @@ def collect(wanted: Wanted) -> dict[str, Any]:
         "clock": lambda: now,
         "installed": lambda: restore_probe.collect(vars(wanted)),
         "not_loaded": lambda: _not_loaded(wanted),
+        "last_snapshot": lambda: last_snapshot.read(wanted.kube_config_dir),
+        "reboot_required": lambda: maintenance.reboot_required(Path("/")),
         "not_enabled": lambda: service.not_enabled(units, wanted.timeout),
     }
     if wanted.etcd:
@@ -125,6 +136,16 @@ def collect(wanted: Wanted) -> dict[str, Any]:
             parts["control_plane"] = lambda: settle(
                 lambda: components.collect(there, wanted.timeout), components.settled, wait
             )
+            if wanted.api_url:
+                parts["api_address"] = lambda: settle(
+                    lambda: as_client.shared_address(there, wanted.api_url, wanted.timeout),
+                    lambda found: not (found["error"] and found["has_kube_vip"]),
+                    wait,
+                )
+            if wanted.tries_anonymous:
+                parts["anonymous_status"] = lambda: as_client.anonymous_status(
+                    there, wanted.timeout
+                )
     if wanted.node:
         parts["pause_image"] = lambda: images.pause_image(
             f"{wanted.bin_dir}/crictl", wanted.timeout

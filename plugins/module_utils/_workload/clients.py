@@ -18,7 +18,6 @@ import struct
 from contextlib import suppress
 
 from .. import _dns_query
-from .._cluster import dns
 from .._peer_agent import MESSAGE_BYTES, NONCE_BYTES, path_mtus
 
 # The amount of data in the TCP stream test: enough for several full-size segments, even with jumbo frames.
@@ -120,6 +119,6 @@ def lookup(
     if len(response) < 12 or response[:2] != query[:2]:
         return "the response is not DNS"
     has_address = ipaddress.ip_address(expected).packed in response[len(query) :]
-    return dns.error_in(response) or (
+    return _dns_query.error_in(response) or (
         None if has_address else "the response lacks the expected address"
     )

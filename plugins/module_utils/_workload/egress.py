@@ -21,6 +21,7 @@ from typing import Callable, Iterator, NamedTuple
 from urllib.parse import urlsplit
 
 from .._cluster import dns, registries
+from .._dns_query import ask
 from .._host import reference
 from .._host.files import text
 from . import pod
@@ -102,7 +103,7 @@ def _connect(address: str, port: int, timeout: float) -> None:
 
 
 def _resolve(server: str, name: str, timeout: float) -> None:
-    if error := dns.ask(server, name, timeout):
+    if error := ask(server, name, timeout):
         raise OSError(error)
 
 

@@ -24,6 +24,8 @@ FORKS_PER_CORE = 10
 # The lowest forks value to recommend. It is Ansible's default, and a lower one has no benefit.
 LEAST_FORKS = 5
 
+# The most forks in the generated ansible.cfg, which every clone shares. A control node with two cores can handle them.
+SHARED_FORKS = 2 * FORKS_PER_CORE
 # The recommended and the lowest acceptable connection timeout. Ansible's default is too short: even with the 2 s that
 # Ansible adds for sudo, it expires during the 20 s that sudo waits for an unresponsive name server.
 TIMEOUT_SECONDS = 60

@@ -40,10 +40,12 @@ def journal(unit: str, host: str = THIS_HOST) -> Command:
     return on_host(f"journalctl -u {word(unit)} -n 50 --no-pager", host, purpose=DIAGNOSE)
 
 
-def container_log(name: str) -> Command:
+def container_log(name: str, host: str = THIS_HOST) -> Command:
     """Return the crictl command that shows the log of the newest container with this name. It needs no API server."""
     return on_host(
-        f"crictl logs --tail 50 $(crictl ps -a -q --name {word(name)} | head -1)", purpose=DIAGNOSE
+        f"crictl logs --tail 50 $(crictl ps -a -q --name {word(name)} | head -1)",
+        host,
+        purpose=DIAGNOSE,
     )
 
 

@@ -45,4 +45,5 @@ def callback_plugins(directory: Path, running: str) -> str:
                 [on_control_node([interpreter, "-m", "pip", "install", "ara[server]"])],
             )
         )
-    return folder
+    # A relative path holds in every clone.
+    return folder.removeprefix(f"{directory}/")

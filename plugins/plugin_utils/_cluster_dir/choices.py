@@ -44,6 +44,17 @@ class Choice(NamedTuple):
     sentence: str
 
 
+_ENCRYPTION = Choice(
+    "kube_encrypt_secret_data",
+    True,
+    Path("group_vars/all/00-encryption.yml"),
+    "---\n"
+    "# Chosen by the first installation. The key is on the control plane hosts and in every snapshot.\n"
+    "kube_encrypt_secret_data: true\n",
+    "Secrets will be encrypted in etcd",
+)
+
+
 def make(hosts: Sequence[Blank], kubernetes: str) -> tuple[list[Choice], str]:
     """Return the choices that the variables leave open, and the reason if one of them cannot be made.
 
@@ -51,18 +62,24 @@ def make(hosts: Sequence[Blank], kubernetes: str) -> tuple[list[Choice], str]:
     """
     if any("k8n-has-kubelet" in host.output for host in hosts):
         return [], ""
-    mode = _proxy_mode(hosts, kubernetes)
+    others = [*_proxy_mode(hosts, kubernetes), *_encryption(hosts)]
     if any(_configures_dns(host.get) for host in hosts):
-        return mode, ""
+        return others, ""
     own = [str(hosts[0].get(name) or "") for name in ("nodelocaldns_ip", "kube_service_addresses")]
     if not (servers := upstream_dns.shared([host.output for host in hosts], own)):
-        return mode, (
+        return others, (
             "The hosts have no DNS server in common, so a restarted DNS pod would forward to itself. In group_vars, "
             f"set {_SERVERS} to servers that all hosts reach, or to [] if there are none. {_NO_HOST_CHANGED}"
         )
     sentence = f"The cluster's DNS will forward to {', '.join(servers)}"
     dns = Choice(_SERVERS, servers, upstream_dns.FILE, upstream_dns.text(servers), sentence)
-    return [dns, *mode], ""
+    return [dns, *others], ""
+
+
+def _encryption(hosts: Sequence[Blank]) -> list[Choice]:
+    if any(host.get(_ENCRYPTION.name) is not None for host in hosts):
+        return []
+    return [_ENCRYPTION]
 
 
 def _configures_dns(get: Reader) -> bool:

@@ -14,6 +14,7 @@ fields with validated values are kept.
 from __future__ import annotations
 
 import base64
+import json
 import re
 from collections.abc import Collection, Iterator, Mapping
 from types import MappingProxyType
@@ -100,6 +101,28 @@ def rebuild(
         made["contexts"].append({"name": own, "context": {"cluster": own, "user": user}})
     made["current-context"] = name
     return yaml.safe_dump(made, sort_keys=False, width=float("inf"))
+
+
+def of_user(name: str, user: str, server: str, signed: Mapping[str, object], key: bytes) -> str:
+    """Return a user's kubeconfig for the cluster `name`. `signed` comes from a host. Raises KubeconfigError."""
+    if wrong := [each for each in ("ca", "certificate") if not _is_base64(signed.get(each))]:
+        raise KubeconfigError([f"{each} is not base64" for each in wrong])
+    own = f"{name}-{user}"
+    cluster = {"server": server, "certificate-authority-data": signed["ca"]}
+    login = {
+        "client-certificate-data": signed["certificate"],
+        "client-key-data": base64.b64encode(key).decode(),
+    }
+    made = {
+        "apiVersion": "v1",
+        "kind": "Config",
+        "clusters": [{"name": name, "cluster": cluster}],
+        "contexts": [{"name": own, "context": {"cluster": name, "user": own}}],
+        "users": [{"name": own, "user": login}],
+        "current-context": own,
+    }
+    # JSON turns Ansible's subclasses of str into plain strings, which the safe dumper requires.
+    return yaml.safe_dump(json.loads(json.dumps(made)), sort_keys=False, width=float("inf"))
 
 
 def _load(content: str) -> object:

@@ -44,6 +44,7 @@ VARIABLES = (
     "ip",
     "ip6",
     "group_names",
+    "kube_proxy_mode",
 )
 _NAMED = 5
 _LISTED = 12
@@ -71,6 +72,7 @@ class Target:
     own: Sequence[str] = field(default=(), compare=False)
     groups: Sequence[str] = field(default=(), compare=False)
     bastion: Target | None = field(default=None, compare=False)
+    proxy_mode: str = field(default="", compare=False)
 
     @property
     def known_as(self) -> str:
@@ -178,6 +180,7 @@ def target(name: str, variables: Mapping[str, Any], through: str = "") -> Target
         jump=through,
         own=tuple(str(variables[each]) for each in ("ip", "ip6") if variables.get(each)),
         groups=tuple(variables.get("group_names", ())),
+        proxy_mode=str(variables.get("kube_proxy_mode") or ""),
     )
 
 

@@ -15,7 +15,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from . import nodes
+from . import nodes, production
 from .mistakes import InitError
 from .record import checksum
 
@@ -93,6 +93,11 @@ def plan(
                     f"init_overwrite: {path} is a symbolic link or is under one; replace the link manually first."
                 )
             step = Step(path, REPLACE, step.before, after)
+        if path == production.ADDRESS_FILE and step.kind == KEEP and step.news:
+            mistakes.append(
+                f"{production.ADDRESS}: {path} takes precedence ({step.why}). Set kube_vip_address there, and omit "
+                "the option."
+            )
         steps.append(step)
     for path in gone:
         before = _read(directory / path)
@@ -120,11 +125,11 @@ def _step(directory: Path, path: str, after: bytes, last: str | None) -> Step:
     if _behind_link(directory, path):
         return Step(path, KEEP, before, after, _LINK, news)
     if before is None:
-        # A file that the user deleted stays deleted, except for the inventory. That is generated only if the user has
-        # just given a node list, which would otherwise be lost.
+        # A file that the user deleted stays deleted, unless it is generated only from an option that the user has just
+        # given, such as the node list, which would otherwise be lost.
         return (
             Step(path, MAKE, None, after)
-            if last is None or path == nodes.FILE
+            if last is None or path in (nodes.FILE, *production.FILES)
             else Step(path, KEEP, None, after, _DELETED, news)
         )
     if last is None:
@@ -136,7 +141,7 @@ def _step(directory: Path, path: str, after: bytes, last: str | None) -> Step:
 
 def is_sample(path: str) -> bool:
     """Return whether a path in the cluster directory belongs to Kubespray's sample."""
-    return path.split("/", 1)[0] == SAMPLE_FOLDER
+    return path.split("/", 1)[0] == SAMPLE_FOLDER and path not in production.FILES
 
 
 def _read(path: Path) -> bytes | None:

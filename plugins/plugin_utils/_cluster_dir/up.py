@@ -50,7 +50,8 @@ def place(given: str, here: Path) -> str:
 def mistakes(inventories: Collection[str], limit: str | None) -> list[str]:
     """Return errors for the command-line options that `up` does not support: -i and --limit."""
     found = []
-    if inventories:
+    # This inventory only keeps Ansible from warning that it has none.
+    if {*inventories} - {"localhost,"}:
         found.append(
             f"-i {' -i '.join(inventories)}: {PLAYBOOK} creates its own inventory in {directory.VARIABLE}. Omit -i, or "
             "run k8n.cluster.deploy with your existing inventory."

@@ -21,6 +21,9 @@ from .._text.outside import is_word, show
 
 CONFIRM, REPAIR, ACCEPT_BUDGETS = "k8n_confirm", "k8n_repair", "k8n_accept_budgets"
 FULL_RUN, DEAD, ROLLBACK = "k8n_full_run", "k8n_accept_dead", "k8n_rollback"
+ENCRYPTS = "kube_encrypt_secret_data"
+# The extra variable in which apply passes Step.postponed.
+POSTPONED = "_k8n_postponed"
 AUTO_APPROVE = "k8n_auto_approve"
 
 

@@ -28,7 +28,8 @@ from .context import Execution, RunContext, Runners
 from .effects import outcome
 from .effects.verdicts import Status
 from .model import STATE, Plan
-from .playbooks import CHECKS
+from .options import ENCRYPTS, POSTPONED
+from .playbooks import CHECKS, extra_vars
 from .rollback import undo
 from .rollback.trial import Trial
 from .step import Step, StepError
@@ -99,8 +100,8 @@ def execute(
 
     `call` runs ansible-playbook.
     """
-    execution = Execution(folder, call, say, digest)
     for number, step in enumerate(steps[done:], done + 1):
+        execution = Execution(folder, partial(_call_for, step, call), say, digest)
         say(f"\nSTEP {number} of {len(steps)}: {step.title}")
         began, name = time.monotonic(), f"step {number} of {len(steps)} ({step.title})"
         operation.note_step(folder, name)
@@ -123,6 +124,12 @@ def execute(
             say(f"{STOPPED} after step {number} of {len(steps)}: {exc}")
             return 1
     return 0
+
+
+def _call_for(step: Step, call: Callable[[Sequence[str]], int], arguments: Sequence[str]) -> int:
+    if not step.postponed:
+        return call(arguments)
+    return call([*arguments, *extra_vars(**{ENCRYPTS: False, POSTPONED: step.postponed})])
 
 
 def _run_step(

@@ -113,6 +113,7 @@ class RunView:
         """
         if self.root is None:
             return None
+        others = [*others, *self.extra.get(options.POSTPONED, ())]
         chosen = Chosen(self.root, *self._scope, hosts or self.hosts, others)
         return History(
             chosen, before, key or (recorded.KEY.read(self.directory) if self.directory else None)

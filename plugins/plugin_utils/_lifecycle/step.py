@@ -84,6 +84,8 @@ class Step(ABC):
     verifies: bool = True
     # The cert-manager namespace to preserve. See cert_manager.py.
     kept_namespace: str = field(default="", metadata=OPTIONAL)
+    # The encryption settings that a later step applies. This step runs with encryption off, and does not record them.
+    postponed: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
     # The changed settings to put into effect after the Kubespray run, and the actions (restarts, rollouts, deletions)
     # that do it. See effects/planning.py.
     activates: tuple[str, ...] = field(default=(), metadata=OPTIONAL)

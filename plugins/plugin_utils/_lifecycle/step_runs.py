@@ -27,6 +27,7 @@ from .playbooks import (
 )
 from .step import Step
 
+KUBECONFIG = "artifacts/admin.conf"
 # API servers that differ in these settings cannot read each other's Secrets, or cannot share one endpoint.
 ALL_AT_ONCE = ("kube_encrypt", "kube_apiserver_port")
 
@@ -91,7 +92,7 @@ def after_kubespray(step: Step) -> Iterator[Command]:
 
 
 def check(step: Step, context: RunContext, *command: str) -> Iterator[Command]:
-    fetch = step.outdates_kubeconfig and (context.folder / "artifacts/admin.conf").exists()
+    fetch = step.outdates_kubeconfig and (context.folder / KUBECONFIG).exists()
     if step.verifies:
         yield [
             *command,

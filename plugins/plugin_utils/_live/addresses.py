@@ -14,6 +14,8 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 # The variables that hold a host's addresses.
 ADDRESSES = ("ip", "access_ip", "ip6", "access_ip6", "ansible_host")
 
@@ -31,6 +33,22 @@ def for_clients(variables: Mapping[str, Any], host: str) -> str:
     given = (str(variables[key]) for key in keys if variables.get(key))
     address = next((each for each in given if "{" not in each), host)
     return f"[{address}]" if ":" in address else address
+
+
+def virtual_ip(variables: Mapping[str, Any]) -> str:
+    """Return the address at which kube-vip serves the API, or ""."""
+    switches = ("kube_vip_enabled", "kube_vip_controlplane_enabled")
+    is_on = all(boolean(variables.get(name) or False, strict=False) for name in switches)
+    return str(variables.get("kube_vip_address") or "") if is_on else ""
+
+
+def shared_url(variables: Mapping[str, Any]) -> str:
+    """Return the URL that all API servers share, that of kube-vip or else of the load balancer, or ""."""
+    host, port = virtual_ip(variables), variables.get("kube_apiserver_port") or 6443
+    if not host and isinstance(balancer := variables.get("loadbalancer_apiserver"), Mapping):
+        host = str(variables.get("apiserver_loadbalancer_domain_name") or balancer.get("address"))
+        port = balancer.get("port") or port
+    return host and f"https://{for_clients({}, host.strip('[]'))}:{port}"
 
 
 def normal(address: str) -> str:

@@ -109,6 +109,8 @@ class Run:
         # The failure message of an action such as cluster_apply, which explains how to resume. If it is set, it
         # replaces the generic resume command.
         self._advice = ""
+        # A refused plan names its own way forward, and the same command would be refused again.
+        self._is_refused = False
         self._plays = playbook.get_plays()
         self.count = Count([(play._uuid, self._tasks(play)) for play in self._plays])
         self.state = State()
@@ -257,6 +259,7 @@ class Run:
         else:
             self._report.failed(result, host, ignore)
         if is_fatal:
+            self._is_refused |= result._result.get("outcome") == "refused"
             self._lost(self.state.failed, name, task, noted)
 
     def _children_ended(self, result: Any, host: str) -> str:
@@ -316,7 +319,7 @@ class Run:
         state.cause = with_options(state.cause)
         resume_lines = (
             []
-            if self._succeeded
+            if self._succeeded or self._is_refused
             else with_options(self._advice).splitlines() or self._resume(wrong)
         )
         news = notice.of(self._directory) if self._directory else notice.Notice()

@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from pathlib import Path
 
 from .._text.lines import clip, counted, duration, short, wrapped
@@ -72,7 +72,7 @@ def _headline(state: State, count: Count, kind: str, check: bool, has_error: boo
     if kind == "good":
         return (
             f"{'Finished' if state.has_own_result else 'DONE'} in {took}: {counted(count.done, 'task')} on "
-            f"{counted(len(state.hosts), 'host')}, {_changes(state)}."
+            f"{_counted(state.hosts)}, {_changes(state)}."
         )
     if kind == "interrupted" and state.has_running_children:
         return f"INTERRUPTED after {took}. The log shows what has changed."
@@ -86,16 +86,19 @@ def _headline(state: State, count: Count, kind: str, check: bool, has_error: boo
         return f"FAILED after {took}; {_changes(state)}."
     return (
         f"FAILED after {took}, first failure at task {state.first_failed_at} of {count.total}: {len(state.failed)} "
-        f"failed, {len(state.unreachable)} unreachable of {counted(len(state.hosts), 'host')}; {_changes(state)}."
+        f"failed, {len(state.unreachable)} unreachable of {_counted(state.hosts)}; {_changes(state)}."
     )
 
 
 def _changes(state: State) -> str:
     if not state.changed:
         return "nothing changed"
-    return (
-        f"{counted(sum(state.changed.values()), 'change')} on {counted(len(state.changed), 'host')}"
-    )
+    return f"{counted(sum(state.changed.values()), 'change')} on {_counted(state.changed)}"
+
+
+def _counted(hosts: Collection[str]) -> str:
+    """Count the hosts without the implicit localhost, unless it is the only one."""
+    return counted(len({*hosts} - {"localhost"} or hosts))
 
 
 def _no_host_left(state: State) -> list[str]:

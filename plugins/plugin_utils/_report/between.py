@@ -69,3 +69,9 @@ def workload(between: Iterable[object]) -> dict[str, str] | None:
         if isinstance(result, Mapping) and isinstance(result.get("workload"), Mapping):
             return {key: result["workload"][key] for key in ("status", "text")}
     return None
+
+
+def status(between: Iterable[object]) -> Mapping[str, Any] | None:
+    """Return the cluster's status from the result of cluster_check, or None outside verify."""
+    found = (result.get("status") for result in between if isinstance(result, Mapping))
+    return next((each for each in found if isinstance(each, Mapping)), None)

@@ -113,6 +113,7 @@ def document(report: Report) -> dict[str, Any]:
         ],
         "between": None if run.between is None else _plain(run.between),
         "workload": _plain(run.workload),
+        "status": _plain(run.status),
         "settings": None if run.settings is None else _plain(run.settings),
     }
 

@@ -123,7 +123,7 @@ def _hosts(rows: Iterable[Row]) -> tuple[str, ...]:
 def _without(text: str, host: str, address: str) -> str:
     for own, word in ((host, "HOST"), (address, "ADDRESS")):
         if own:
-            text = re.sub(rf"(?<![\w.-]){re.escape(own)}(?![\w-]|\.\w)", word, text)
+            text = re.sub(rf"(?<![\w.-]){re.escape(own)}(?![\w-]|\.\w|/\d)", word, text)
     return text
 
 

@@ -16,6 +16,7 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, Problem, fix_of
 
 from .._checks import levels as _levels
+from .._checks.between_hosts.first_install import ENDPOINT
 from .._checks.model import Judged
 from .._checks.registry import fixed_by
 from . import results
@@ -119,6 +120,7 @@ class Run:
     between: Mapping[str, Any] | None = None
     report: str = "preflight"
     workload: Mapping[str, str] | None = None
+    status: Mapping[str, Any] | None = None
 
     def levels_of(self, host: str) -> Mapping[str, str]:
         return self.host_levels.get(host, self.levels)
@@ -196,6 +198,9 @@ def build(
     for result in between:
         for name, judged in results.of_between(result):
             place = others[CLUSTER] if name is None else found.get(name, others[CLUSTER])
+            # With the state of all hosts, a warning of one host can become a blocking problem, which replaces it.
+            if any(each["id"] == ENDPOINT for each in judged.problems):
+                place.problems[:] = [each for each in place.problems if each["id"] != ENDPOINT]
             place.join(judged)
     return Report(
         tuple(

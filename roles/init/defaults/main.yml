@@ -5,6 +5,8 @@ init_nodes: []
 init_control_plane: []
 init_etcd: []
 init_workers: []
+init_api_address: ""
+init_profile: ""
 init_naming: ""
 init_zones: []
 init_user: ""

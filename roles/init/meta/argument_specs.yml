@@ -56,6 +56,21 @@ argument_specs:
         type: raw
         default: []
         version_added: 0.6.0
+      init_api_address:
+        description:
+          - An unused IP address in the subnet of the control plane hosts, at which kube-vip serves the API.
+          - Add the prefix length if the subnet is larger than /24, or /64 for IPv6.
+          - The playbook variable is C(k8n_api_address).
+        type: str
+        default: ""
+        version_added: 0.6.0
+      init_profile:
+        description:
+          - V(hardened) writes a file with Kubespray's hardening settings.
+          - The playbook variable is C(k8n_profile).
+        type: str
+        default: ""
+        version_added: 0.6.0
       init_naming:
         description:
           - Pattern for host names; see O(k8n.cluster.ip_list#inventory:naming).

@@ -12,5 +12,10 @@ _init_again: >-
   {{ {'kubespray_version': init_kubespray_version, 'k8n_kubespray_source': init_kubespray_source}
      | dict2items | selectattr('value') | items2dict }}
 
+_init_production: >-
+  {{ ({'group_vars/k8s_cluster/production-api-address.yml': lookup('ansible.builtin.template', 'api-address.yml.j2')}
+      if __init_inputs.api_address else {})
+     | combine({'group_vars/k8s_cluster/production-hardened.yml': lookup('ansible.builtin.template', 'hardened.yml.j2')}
+               if __init_inputs.profile else {}) }}
 _init_inventory:
   cluster.k8n.yml: "{{ lookup('ansible.builtin.template', 'cluster.k8n.yml.j2') }}"

@@ -53,6 +53,12 @@ argument_specs:
       k8n_workers:
         description: The workers, as in C(ip_list). C(exclude_control_plane) gives a dedicated control plane.
         type: raw
+      k8n_api_address:
+        description: Unused IP address at which kube-vip serves the API. Add C(/PREFIX) in a subnet larger than /24.
+        type: str
+      k8n_profile:
+        description: C(hardened) writes a file with hardening settings.
+        type: str
       allow_even_etcd:
         description: Accept an even number of etcd members. Written to the inventory, as in C(ip_list).
         type: bool
@@ -202,7 +208,7 @@ argument_specs:
       k8n_snapshot_max_age_hours:
         description: Warn if the newest snapshot is older; 0 for no limit.
         type: int
-        default: 0
+        default: 26
 
   support:
     short_description: Write an archive to attach to a bug report
@@ -405,6 +411,7 @@ argument_specs:
     description:
       - "Example: C(ansible-playbook k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4 -e k8n_user=admin)"
       - "The cluster: C(k8n_dir), C(k8n_nodes), C(k8n_control_plane) and C(kubespray_version)."
+      - "For production: C(k8n_workers), C(k8n_api_address) and C(k8n_profile)."
       - "The SSH login: C(k8n_user), C(k8n_jump_host), and C(k8n_trust_host_keys) or C(k8n_known_hosts)."
       - Add C(-K) for a sudo password, and C(-k) for an SSH password.
       - It passes the options of C(converge) on to that playbook. See C(docs/install.md).
@@ -464,6 +471,28 @@ argument_specs:
       - See C(docs/backup.md).
     options:
       <<: [*probes, *lock]
+
+  kubeconfig:
+    short_description: Issue or revoke a personal kubeconfig
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.kubeconfig -b -e k8n_kubeconfig_user=NAME -e k8n_kubeconfig_role=edit)"
+      - See C(docs/production.md).
+    options:
+      k8n_kubeconfig_user:
+        description: The Kubernetes user name.
+        type: str
+      k8n_kubeconfig_role:
+        description: The ClusterRole, such as C(view), C(edit), C(admin) or C(cluster-admin).
+        type: str
+        default: view
+      k8n_kubeconfig_days:
+        description: Days until the kubeconfig expires, at most 365.
+        type: int
+        default: 30
+      k8n_kubeconfig_revoke:
+        description: Take the role from the user.
+        type: bool
+        default: false
 
   unpack:
     short_description: Create the cluster directory from a snapshot

@@ -6,13 +6,16 @@
 
 from __future__ import annotations
 
+import hashlib
 import os
 import shutil
 import time
+from datetime import datetime
 from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible import constants as C
+from ansible.utils.hashing import secure_hash
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
 from ansible_collections.k8n.cluster.plugins.module_utils._host.installed import encryption_keys
 from ansible_collections.k8n.cluster.plugins.module_utils._host.x509 import same_cluster
@@ -24,6 +27,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._files import private_
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots import (
     age,
     coverage,
+    shares,
     store,
     upload,
 )
@@ -91,6 +95,7 @@ class ActionModule(ControllerAction):
         uploads = INHERITED not in os.environ and bool(options.upload)
         if not self._task.check_mode:
             git.protect(options.inventory_dir)
+            shares.require_mounted(directory, options.inventory_dir)
             store.prepare(directory, recipients)
         name = time.strftime(store.TIME, time.gmtime())
         cluster: dict[str, object] = {"taken": name}
@@ -154,6 +159,11 @@ class ActionModule(ControllerAction):
             "changed": True,
             "path": str(path),
             "missing": content.missing,
+            "taken": int((store.taken(path) or datetime.now()).timestamp()),
+            "sha256": secure_hash(path, hashlib.sha256),
+            # If the user uploads snapshots, one that stays on this control node does not count.
+            "is_good": store.kind(path) != store.WITHOUT_KEYS
+            and not (is_child_run and options.is_uploading),
             "cluster_id": content.fingerprints.get(archive.ETCD, "")[:12],
             "deleted": [each.name for each in deleted],
         }

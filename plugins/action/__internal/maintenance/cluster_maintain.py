@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any, ClassVar
@@ -29,6 +29,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent impo
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, quorum, roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import reset, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.context import RunContext
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import (
     child,
     options,
@@ -38,6 +39,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance.plan import Request
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance.roll import Roll
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.step import Step
 
 display = Display()
 
@@ -78,7 +80,7 @@ class ActionModule(ControllerAction):
             hosts = [host for batch in plan.batches() for host in batch]
             runs.announce(f"\n{reset.identity(directory, [*request.zones])}")
             if not check_mode:
-                asks = hosts and not streams.in_runner()
+                asks = (hosts or plan.renewal) and not streams.in_runner()
                 agreed = terminal.agreed(display, "Start the maintenance?", False) if asks else None
                 if agreed is False:
                     raise RefusedError("", "Cancelled. Nothing changed.")
@@ -90,10 +92,12 @@ class ActionModule(ControllerAction):
                     )
                 started = True
                 with attempt.recorded(directory, operation.MAINTAIN):
+                    if plan.renewal:
+                        _renew(plan.renewal, directory, call)
                     hosts = roll.execute(plan)
         except (StoppedError, terminal.StoppedError) as exc:
             raise RefusedError("", runs.INTERRUPTED, changed=started) from exc
-        return {"changed": bool(hosts), "hosts": hosts}
+        return {"changed": bool(hosts or plan.renewal), "hosts": hosts}
 
     def _request(self, parent: Parent, task_vars: Mapping[str, Any]) -> Request:
         inventory, hostvars = task_vars["groups"], task_vars["hostvars"]
@@ -110,6 +114,13 @@ class ActionModule(ControllerAction):
             identity(),
             "KUBERNETES_SERVICE_HOST" in os.environ,
         )
+
+
+def _renew(step: Step, directory: Path, call: Callable[[Sequence[str]], int]) -> None:
+    runs.announce(f"\n{step.title}")
+    if any(map(call, step.commands(RunContext((), directory)))):
+        message = f"STOPPED: {step.advice()} Then run the same command again."
+        raise RefusedError("", message, changed=True)
 
 
 def _results(task_vars: Mapping[str, Any]) -> dict[str, Any]:

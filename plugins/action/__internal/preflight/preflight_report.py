@@ -160,6 +160,7 @@ class ActionModule(ControllerAction):
             between.measured(arguments["between"]),
             arguments["report"],
             between.workload(arguments["between"]),
+            between.status(arguments["between"]),
         )
 
     def _write(self, report: model.Report, dest: str | None) -> tuple[dict[str, str], str]:

@@ -32,6 +32,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._live import addons
+from ansible_collections.k8n.cluster.plugins.plugin_utils._live.addresses import shared_url
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import printable, show
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
@@ -93,7 +94,9 @@ class ActionModule(ControllerAction):
             raise RefusedError("\n".join(lines), f"{number} in {where}, listed above.")
         self._warn_of_facts(hosts, task_vars["hostvars"])
         whole = wanted_of[hosts[0]]
-        first = (task_vars["groups"].get(roles.CONTROL_PLANE) or hosts)[0]
+        first = Settled(
+            task_vars["hostvars"][(task_vars["groups"].get(roles.CONTROL_PLANE) or hosts)[0]]
+        )
         # Return per-host values only for hosts whose levels or thresholds differ from the first host's (usually none).
         # This keeps the result small, which matters because ansible-core up to 2.18 processes it again for each host.
         others = {host: each for host, each in wanted_of.items() if each != whole}
@@ -103,7 +106,8 @@ class ActionModule(ControllerAction):
             "thresholds": {host: each.own_thresholds for host, each in others.items()},
             "run": {**settings, "levels": whole.levels, "thresholds": whole.own_thresholds},
             "etcd_members": roles.etcd_members(task_vars["groups"], task_vars["hostvars"]),
-            "addon_namespaces": addons.namespaces(Settled(task_vars["hostvars"][first]).get),
+            "addon_namespaces": addons.namespaces(first.get),
+            "api_url": shared_url(first),
         }
 
     def _warn_of_facts(self, hosts: list[str], hostvars: Mapping[str, Any]) -> None:

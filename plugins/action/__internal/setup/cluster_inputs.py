@@ -26,11 +26,7 @@ from ansible.template import Templar
 from ansible.utils.display import Display
 from ansible.vars.manager import VariableManager
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import (
-    machine,
-    settings,
-    terminal,
-)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import settings, terminal
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     ara,
@@ -40,6 +36,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     names,
     nodes,
     plan,
+    production,
     questions,
     record,
     source,
@@ -82,6 +79,8 @@ class ActionModule(ControllerAction):
         "control_plane": {"type": "raw"},
         "etcd": {"type": "raw"},
         "workers": {"type": "raw"},
+        "api_address": {"type": "str", "default": ""},
+        "profile": {"type": "str", "default": ""},
         "naming": {"type": "str", "default": ""},
         "zones": {"type": "raw"},
         "user": {"type": "str", "default": ""},
@@ -179,6 +178,8 @@ class ActionModule(ControllerAction):
             mistakes.append(dropped)
         if hosts and options and "workers" in wished:
             mistakes += nodes.in_both_roles(options, hosts)
+        profile = tried(lambda: production.profile(arguments["profile"]))
+        api = tried(lambda: production.api_address(arguments["api_address"], hosts or (), place))
         notes = [ignored] if ignored else []
         if hosts and not inventory.is_file():
             notes += _renamed(loader, place, hosts)
@@ -193,7 +194,6 @@ class ActionModule(ControllerAction):
                 "Nothing was written.",
             )
         say(nodes.overview(hosts))
-        cores, memory = machine.cores(), machine.memory_mb()
         return {
             **({"warnings": notes} if notes else {}),
             "inventory_before": before,
@@ -201,6 +201,8 @@ class ActionModule(ControllerAction):
             "nodes": entries,
             "options": options,
             "hosts": len(hosts),
+            "api_address": api,
+            "profile": profile,
             "targets": [
                 _connection_details(host)
                 for host in (*dict.fromkeys(each.bastion for each in hosts), *hosts)
@@ -212,9 +214,7 @@ class ActionModule(ControllerAction):
             "known_hosts": str(offered or ""),
             "ara_callback_plugins": callbacks,
             "settings": {
-                "cores": cores,
-                "memory_mb": memory,
-                "forks": settings.forks(len(hosts), cores, memory),
+                "forks": min(len(hosts), settings.SHARED_FORKS),
                 "timeout": settings.TIMEOUT_SECONDS,
                 "control_persist": settings.CONTROL_PERSIST,
             },
@@ -242,7 +242,7 @@ def _connection_details(host: nodes.Target) -> dict[str, Any]:
     return {
         name: value
         for name, value in asdict(host).items()
-        if name not in ("own", "groups", "bastion")
+        if name not in ("own", "groups", "bastion", "proxy_mode")
     }
 
 

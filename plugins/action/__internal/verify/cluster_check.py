@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import os
-import time
 from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
@@ -18,6 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
     gather,
     objects,
     situation,
+    status,
     summary,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.isolation import level
@@ -74,13 +74,12 @@ class ActionModule(ControllerAction):
         ]
         now = objects.present(cluster)
         options = Options(groups, task_vars["hostvars"])
+        expected = arguments["backups"] and STEP not in os.environ
         whole.add(
             backup.CHECKS,
             [
-                *backup.evaluate(options, time.time()),
-                *backup.availability(
-                    options, cluster, arguments["backups"] and STEP not in os.environ
-                ),
+                *backup.evaluate(options, cluster, expected),
+                *backup.availability(options, cluster, expected),
             ],
         )
         # When apply skips unreachable workers, it lists them in _k8n_dead. They were not probed, so leave them out of
@@ -99,6 +98,7 @@ class ActionModule(ControllerAction):
             if now is None
             else {"present": now, "missing": view.missing_objects or {}},
             "etcd_names": cluster.etcd_state.names,
+            "status": status.of(cluster, options),
             "nodes": summary.nodes(cluster),
             "workload": workload and verdict.summary(workload, [*hosts.values(), whole]),
         }

@@ -10,7 +10,7 @@ import shutil
 from typing import Any, ClassVar
 
 from ansible import constants as C
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import summary
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import status, summary
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     say,
@@ -37,6 +37,7 @@ class ActionModule(ControllerAction):
         },
         "host": {"type": "str", "required": True},
         "kubeconfig": {"type": "str", "default": ""},
+        "status": {"type": "dict", "default": {}},
         "workload": {"type": "str", "default": ""},
     }
 
@@ -49,6 +50,7 @@ class ActionModule(ControllerAction):
                 shutil.which("kubectl") is not None,
                 arguments["workload"],
             )
+            + "\n".join(["\n", *status.lines(arguments["status"])]).rstrip()
         )
         if C.DEFAULT_STDOUT_CALLBACK != SUMMARY_AT_THE_END:
             say(f"\n{text}\n")

@@ -25,7 +25,7 @@ options:
   days:
     description: Renew certificates that expire within this number of days.
     type: float
-    default: 30.0
+    default: 120.0
   timeout:
     description: Seconds to wait for the API server and the kubelet to restart.
     type: float
@@ -50,7 +50,7 @@ def main() -> None:
     """Renew the expiring certificates. In check mode, only list them."""
     module = AnsibleModule(
         argument_spec={
-            "days": {"type": "float", "default": 30.0},
+            "days": {"type": "float", "default": 120.0},
             **PLACES,
             "timeout": {"type": "float", "default": 300.0},
         },

@@ -58,6 +58,14 @@ options:
     type: list
     elements: str
     default: []
+  api_url:
+    description: The URL that all API servers share. A control plane host queries the API through it.
+    type: str
+    default: ""
+  tries_anonymous:
+    description: Whether a control plane host requests C(cluster-info) without credentials.
+    type: bool
+    default: false
   timeout:
     description: Timeout for each request, in seconds.
     type: float
@@ -92,6 +100,8 @@ def main() -> None:
             "container_manager": {"type": "str", "default": "containerd"},
             "containerd_cfg_dir": {"type": "path", "default": "/etc/containerd"},
             "namespaces": {"type": "list", "elements": "str", "default": []},
+            "api_url": {"type": "str", "default": ""},
+            "tries_anonymous": {"type": "bool", "default": False},
             "timeout": {"type": "float", "default": 10.0},
             "wait": {"type": "float", "default": 0.0},
         },

@@ -92,7 +92,7 @@ def write(
     for name in files:
         (project / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(here / name, project / name)
-    # Make the paths in ansible.cfg relative. init writes an absolute path to known_hosts, which would be wrong on the
+    # Make the paths in ansible.cfg relative. An absolute one, such as that of known_hosts, would be wrong on the
     # runner.
     config = (here / CONFIG).read_text(encoding="utf-8")
     private_file.write(project / CONFIG, config.replace(f"{here}/", ""))

@@ -23,6 +23,7 @@ from ..._kubespray import variable_names
 from ..._kubespray.contract.declared import Role
 from ..._kubespray.settings.chosen import is_secret
 from ..._kubespray.settings.values import Values
+from ..._ssh import known_hosts
 from ..._text import secrets
 from ..._text.outside import is_vaulted
 
@@ -163,6 +164,8 @@ def _portable(name: str, value: Any, values: Values | None, referenced: set[str]
             value, values = str(value), None
         except ERRORS as exc:
             raise UnsupportedError(f"{name} cannot be decrypted") from exc
+    if name == known_hosts.VARIABLE and isinstance(value, str) and not TEMPLATE.search(value):
+        return known_hosts.relative(value)
     if not isinstance(value, str) or not TEMPLATE.search(value):
         return value
     if values is None or not is_trusted(value):

@@ -23,6 +23,11 @@ from ..probed import found
 from . import wanted
 
 POOL, ENDPOINT = "network_misconfigured", "api_endpoint_unreachable"
+_TAKEN = block(
+    ENDPOINT,
+    "kube_vip_address is in use: a machine responds there, although no control plane host is installed.",
+    "Set kube_vip_address to an unused address.",
+)
 
 
 def calico_pools(
@@ -51,13 +56,17 @@ def calico_pools(
 def load_balancer(
     probed: Mapping[str, Any], control_plane: Sequence[str]
 ) -> Iterator[tuple[str, Finding]]:
-    """Block on an unreachable API load balancer, unless keepalived explains it.
+    """Block on an unreachable API load balancer, unless keepalived explains it, and on a taken virtual IP.
 
     A keepalived that tracks the API server does not assign its virtual IP until an API server runs.
     """
     if not control_plane:
         return
     endpoints = {host: found(each, "api_endpoint") or {} for host, each in probed.items()}
+    if {found(probed, host, "kubeadm", "ran") for host in control_plane} == {False}:
+        for host, each in endpoints.items():
+            if each.get("virtual") and each.get("state") in ("open", "http", "refused"):
+                yield host, _TAKEN
     fix = "Start the load balancer, or correct its address, the routes and the firewall."
     if any(each.get("state") == "open" for each in endpoints.values()):
         reason = "although other hosts connect to it"

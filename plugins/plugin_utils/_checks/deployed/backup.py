@@ -12,8 +12,8 @@ from __future__ import annotations
 import shlex
 from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
+from typing import NamedTuple
 
-from ansible_collections.k8n.cluster.plugins.module_utils._host.files import text
 from ansible_collections.k8n.cluster.plugins.module_utils._host.installed import ENCRYPTION
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     Command,
@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     warn,
 )
 
-from ..._files.snapshots import coverage, store
+from ..._files.snapshots import coverage, shares, store
 from ..._files.snapshots.options import HOSTS, MAX_AGE, Options, StoreError
 from ..._files.state.store import StateError
 from ..._inventory.deployed import identity
@@ -51,32 +51,57 @@ CHECKS = (
 )
 _ID, _MISSING, _SINGLE, _STALE = (check.id for check in CHECKS)
 _KEY = "encryption key"
-_REMOTE = ("nfs", "cifs", "smb", "ceph", "fuse.", "9p", "virtiofs")
+_CHANGING = "The cluster is new, changing or not running."
 
 
-def evaluate(options: Options, now: float) -> Iterator[Finding]:
-    """Check the age of the newest snapshot. The age comes from the file name, which a copy preserves."""
+class Last(NamedTuple):
+    """The last good snapshot. `sha256` is empty if only its file here is known."""
+
+    taken: float
+    sha256: str = ""
+
+
+def last(options: Options, cluster: Cluster) -> Last | None:
+    """Return the newest snapshot that a host has recorded or that is stored here. Raises StoreError and OSError.
+
+    The time of a file comes from its name, which a copy preserves. With an upload command, only the records count.
+    """
+    records = (cluster.part(host, "last_snapshot") for host in cluster.hosts)
+    found = [Last(each["taken"], each["sha256"]) for each in records if each]
+    if not options.is_uploading:
+        files = store.newest_first(options.directory, identity(options.inventory_dir))
+        found += [
+            Last(taken.timestamp()) for taken in [next(map(store.taken, files), None)] if taken
+        ]
+    return max(found, default=None)
+
+
+def evaluate(options: Options, cluster: Cluster, expected: bool) -> Iterator[Finding]:
+    """Check the age of the last good snapshot. `expected` is as for availability()."""
     try:
-        if not (limit := options.max_age_hours):
-            yield Skipped(_ID, f"{MAX_AGE} is not set.")
-            return
-        directory = options.directory
-        found = store.newest_first(directory, identity(options.inventory_dir))
-        newest = next(map(store.taken, found), None)
+        limit, newest = options.max_age_hours, last(options, cluster)
     except (StoreError, OSError) as exc:
         yield warn(_ID, f"Cannot check the age of the snapshots: {exc}", "Correct the setting.")
         return
+    if not (limit and expected):
+        yield Skipped(_ID, _CHANGING if limit else f"{MAX_AGE} is 0.")
+        return
     if newest is None:
-        message = f"There is no etcd snapshot in {directory}."
-    elif (hours := (now - newest.timestamp()) / 3600) > limit:
+        if not (options.is_uploading or options.is_set(MAX_AGE)):
+            yield Skipped(_ID, "There is no snapshot.")
+            return
+        message = f"No etcd snapshot has been {'uploaded' if options.is_uploading else 'taken'}."
+    elif (hours := (cluster.now - newest.taken) / 3600) > limit:
         message = (
-            f"The newest etcd snapshot in {directory} is {hours:.1f} hours old; {MAX_AGE} is {limit}. A restore would "
-            "lose all later changes."
+            f"The last etcd snapshot is {hours:.1f} hours old; {MAX_AGE} is {limit}. A restore would lose all later "
+            "changes."
         )
     else:
         return
     command = on_control_node("ansible-playbook k8n.cluster.snapshot -b")
-    yield warn(_ID, message, "Take a snapshot, and check the scheduled backup job.", [command])
+    yield warn(
+        _ID, message, "Take a snapshot, and schedule a daily one or check that job.", [command]
+    )
 
 
 def availability(options: Options, cluster: Cluster, expected: bool) -> Iterator[Finding]:
@@ -85,19 +110,22 @@ def availability(options: Options, cluster: Cluster, expected: bool) -> Iterator
     `expected` is false while the cluster is being deployed, changed or adopted; the checks are then skipped.
     """
     if not (expected and cluster.api_versions):
-        yield from (
-            Skipped(each, "The cluster is new, changing or not running.")
-            for each in (_MISSING, _SINGLE, _STALE)
-        )
+        yield from (Skipped(each, _CHANGING) for each in (_MISSING, _SINGLE, _STALE))
         return
     try:
         directory = options.directory
         newest = store.latest(directory, identity(options.inventory_dir))
+        good = last(options, cluster)
     except (StoreError, OSError) as exc:
         yield from (
             Unknown(each, f"Cannot list the snapshots: {exc}")
             for each in (_MISSING, _SINGLE, _STALE)
         )
+        return
+    taken = newest and store.taken(newest)
+    if good and good.sha256 and not (taken and taken.timestamp() >= good.taken):
+        why = "The last snapshot is not stored on this control node."
+        yield from (Unknown(each, why) for each in (_SINGLE, _STALE))
         return
     if newest is None or store.kind(newest) == store.WITHOUT_KEYS:
         message = f"There is no complete snapshot in {directory}. Without one, a lost control plane loses its keys."
@@ -113,7 +141,13 @@ def availability(options: Options, cluster: Cluster, expected: bool) -> Iterator
         if any(map(is_this_machine, filter(address, cluster.addresses(host))))
     ]
     name, holders = options.last_copy
-    if own and not _is_remote(directory) and not (name == newest.name and {*holders} - {*own}):
+    is_uploaded = options.is_uploading and good
+    if (
+        own
+        and not is_uploaded
+        and not shares.is_remote(directory)
+        and not (name == newest.name and {*holders} - {*own})
+    ):
         other = next((host for host in (*cluster.etcd, *cluster.hosts) if host not in own), None)
         yield warn(
             _SINGLE,
@@ -205,12 +239,3 @@ def _coverage(options: Options, cluster: Cluster, newest: Path) -> Iterator[Find
         )
     elif not hosts:
         yield Unknown(_STALE, "No control plane host reported its keys.")
-
-
-def _is_remote(directory: Path) -> bool:
-    mounts = (line.split() for line in (text("/proc/self/mounts") or "").splitlines())
-    types = {each[1].replace("\\040", " "): each[2] for each in mounts if len(each) > 2}
-    path = directory.resolve()
-    return next(
-        (types[str(each)] for each in (path, *path.parents) if str(each) in types), ""
-    ).startswith(_REMOTE)

@@ -45,7 +45,9 @@ HOST_CHECKS = (
 )
 CLUSTER_CHECKS = ()
 CHECKS = HOST_CHECKS
-THRESHOLDS = {"certificate_days": 30.0}
+THRESHOLDS = {"certificate_days": 120.0}
+# The kubelet rotates a certificate of one year up to 36 days before it expires.
+_ROTATED_DAYS = 30
 
 _DAY_SECONDS = 86400
 _ID = HOST_CHECKS[0].id
@@ -117,17 +119,18 @@ def ending(cluster: Cluster, host: str) -> list[Expiry]:
 
     An expired kubelet client certificate, which locks the kubelet out, is grouped under CLIENT.
     """
-    days = cluster.thresholds["certificate_days"]
-    found: dict[tuple[str, bool], list[str]] = {}
+    limit = cluster.thresholds["certificate_days"]
+    found: dict[tuple[str, bool, float], list[str]] = {}
     for each in (cluster.part(host, "certificates") or {"first": ()})["first"]:
+        days = min(limit, _ROTATED_DAYS) if maker(each["path"]) == ROTATED else limit
         if each["not_after"] < cluster.now + days * _DAY_SECONDS:
             ended = each["not_after"] < cluster.now
             by = CLIENT if ended and each["path"].endswith(CLIENT) else maker(each["path"])
-            found.setdefault((by, ended), []).append(_end(each))
-    when = {True: "have expired", False: f"expire within {days:g} days"}
+            found.setdefault((by, ended, days), []).append(_end(each))
+    when = {True: "have expired", False: "expire within {:g} days"}
     return [
-        Expiry(by, ended, f"Certificates {when[ended]}: {listed(ends)}.")
-        for (by, ended), ends in found.items()
+        Expiry(by, ended, f"Certificates {when[ended].format(days)}: {listed(ends)}.")
+        for (by, ended, days), ends in found.items()
     ]
 
 

@@ -17,6 +17,7 @@ from .. import isolation
 from ..model import Finding, Judged, by_place
 from . import (
     addons,
+    api_address,
     boot,
     causes,
     certificates,
@@ -25,6 +26,7 @@ from . import (
     control_plane,
     dns,
     etcd,
+    hardening,
     kubelet,
     loaded,
     nodes,
@@ -60,6 +62,8 @@ def judge(
         (etcd, etcd.judge, cluster.etcd, "etcd"),
         (control_plane, control_plane.judge, cluster.control_plane, "kubernetes"),
         (components, components.evaluate, cluster.control_plane, "control_plane"),
+        (api_address, api_address.evaluate, (), None),
+        (hardening, hardening.evaluate, cluster.kubelets, None),
         (readable, readable.evaluate, (), None),
         (kubelet, kubelet.judge, cluster.kubelets, "kubelet"),
         (nodes, nodes.judge, cluster.kubelets, None),

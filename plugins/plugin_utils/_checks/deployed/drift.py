@@ -21,7 +21,7 @@ from ..._inventory.deployed import Deployed
 from ..._text.outside import printable, word
 from ..commands import playbook, redeploy
 from ..model import Finding, Skipped
-from .model import deployed, listed
+from .model import PULL, deployed, listed
 from .shape import SETTINGS, fits
 
 HOST_CHECKS = (
@@ -135,7 +135,7 @@ def problem(differences: Sequence[Difference], is_applying: bool = False) -> Pro
     return warn(
         _ID,
         message,
-        "Revert the change or keep it. To keep the change, add it to group_vars first; "
+        f"{PULL} Otherwise revert the change or keep it. To keep the change, add it to group_vars first; "
         "otherwise the next run of Kubespray reverts it.",
         [
             redeploy(*(_PODS if pods else ()), purpose="To revert it"),

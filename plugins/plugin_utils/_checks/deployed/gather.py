@@ -20,18 +20,20 @@ from ..._ansible.settled import Settled
 from ..._inventory import groups as _groups
 from ..._inventory import roles
 from ..._live import addons
-from ..._live.addresses import for_clients
+from ..._live.addresses import for_clients, virtual_ip
 from ..._ssh.module_failure import module_failure
 from ..._ssh.unreachable import unreachable
 from ..model import Host
+from . import api_address, hardening
 from .model import Cluster
 from .shape import PROBE, fits
 
 _VARIABLES = (
     "ip", "access_ip", "ip6", "access_ip6", "ansible_host", "kube_override_hostname", "node_taints", "dns_mode",
     "kube_apiserver_port", "kube_config_dir", "kube_proxy_nodeport_addresses", "kube_proxy_nodeport_addresses_cidr",
-    "etcd_member_name", "etcd_events_cluster_enabled",
+    "etcd_member_name", "etcd_events_cluster_enabled", *hardening.VARIABLES,
 )  # fmt: skip
+_OF_SERVERS = (*addons.VARIABLES, *api_address.VARIABLES)
 _LEFT_OUT = "the host was left out of this run (--limit)."
 _UNSEEN = "the host could not be queried."
 
@@ -63,7 +65,7 @@ def gather(
             frozenset(group for group in groups if name in groups[group]),
             {
                 key: variables.get(key)
-                for key in (*_VARIABLES, *(addons.VARIABLES if name in servers else ()))
+                for key in (*_VARIABLES, *(_OF_SERVERS if name in servers else ()))
             },
         )
         result = probes.get(name)
@@ -99,8 +101,10 @@ def _why_lost(result: object, host: str, address: str) -> Problem:
 
 
 def api_server(cluster: Cluster) -> dict[str, str] | None:
-    """Return the first control plane host with a responding API server, and its address for clients."""
+    """Return the first control plane host with a responding API server, and the API's address for clients."""
+    shared = virtual_ip(api_address.variables(cluster)) if api_address.responds(cluster) else ""
     for host in cluster.control_plane:
         if host in cluster.api_versions:
-            return {"host": host, "address": for_clients(cluster.hosts[host].variables, host)}
+            own = for_clients(cluster.hosts[host].variables, host)
+            return {"host": host, "address": shared or own}
     return None

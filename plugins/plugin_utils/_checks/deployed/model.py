@@ -20,6 +20,7 @@ __all__ = ["ADDRESSES", "Cluster", "addresses", "hosts_of", "normal"]
 
 # Used instead of a host name for findings about the whole cluster.
 CLUSTER = "(cluster)"
+PULL = "If a colleague has changed the cluster, this clone is out of date: run git pull."
 # The command that records the live state as the expected state.
 ADOPT = "ansible-playbook k8n.cluster.adopt -b"
 PLAN, APPLY = "ansible-playbook k8n.cluster.plan -b", "ansible-playbook k8n.cluster.apply -b"

@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     DIAGNOSE,
@@ -26,7 +26,7 @@ from ..commands import journal, redeploy, restart
 from ..isolation import isolated, isolated_by_place
 from ..model import Finding, Unknown
 from . import control_plane, view
-from .model import CLUSTER, Cluster, deployed, listed
+from .model import CLUSTER, PULL, Cluster, deployed, listed
 
 HOST_CHECKS = (
     deployed("node_missing", "the host is a node of the cluster", "block"),
@@ -254,19 +254,16 @@ def _skew(cluster: Cluster, node: Node) -> Iterator[Finding]:
 
 def _foreign(nodes: list[Node], node_of: Mapping[str, Node]) -> Iterator[tuple[str, Finding]]:
     known = {node.name for node in node_of.values()}
-    strangers = [node.name for node in nodes if node.name not in known]
-    if strangers:
-        yield (
-            CLUSTER,
-            warn(
-                "node_foreign",
-                f"The cluster has nodes that are not in the inventory: {listed(strangers)}.",
-                "Add them to the inventory, or delete them from the cluster.",
-                [
-                    on_control_plane(
-                        ["kubectl", "delete", "node", *map(word, strangers[:5])],
-                        purpose="If they no longer exist",
-                    )
-                ],
-            ),
-        )
+    if strangers := [node for node in nodes if node.name not in known]:
+        names = listed(node.name for node in strangers)
+        message = f"The cluster has nodes that are not in the inventory: {names}."
+        yield CLUSTER, warn("node_foreign", message, foreign_fix(strangers))
+
+
+def foreign_fix(nodes: Sequence[Node]) -> Fix:
+    """Return the advice for nodes that this directory does not know. Only those that are not Ready may be deleted."""
+    lost = [word(node.name) for node in nodes if node.ready != "True"][:5]
+    delete = on_control_plane(
+        ["kubectl", "delete", "node", *lost], purpose="If they no longer exist"
+    )
+    return Fix(f"{PULL} Otherwise add the nodes to the inventory.", [delete] if lost else [])

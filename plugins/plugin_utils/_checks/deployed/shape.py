@@ -130,5 +130,9 @@ PROBE = {
     "objects": Added([{"name": str, "creator": str}]),
     "log_errors": Added([{"pod": str, "line": str}]),
     "static_pods": Added(_TEXTS),
+    "api_address": Added({"error": Maybe(str), "holds": bool, "has_kube_vip": bool}),
+    "anonymous_status": Added(int),
+    "last_snapshot": Added({"taken": int, "sha256": str}),
+    "reboot_required": Added(bool),
     "failures": Added([{"part": str, "reason": str}]),
 }

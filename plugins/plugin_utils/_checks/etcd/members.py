@@ -130,9 +130,9 @@ def summary(quorum: Quorum, explained_by: Waiver | None) -> str:
         f"etcd: {count} {'member' if count == 1 else 'members'}, majority {quorum.majority}, survives "
         f"{f'the loss of {quorum.losses}' if quorum.losses else 'no loss'}."
     )
-    if quorum.fatal_zones:
+    if quorum.fatal_zones and len({*quorum.zone_of.values()}) > 1:
         text += f" The loss of the zone {' or '.join(quorum.fatal_zones)} stops etcd."
-    elif UNKNOWN not in quorum.zones:
+    elif not quorum.fatal_zones and UNKNOWN not in quorum.zones:
         text += " etcd survives the loss of any zone."
     if quorum.even and explained_by is not None:
         until = f" until {explained_by.until}" if explained_by.until else ""

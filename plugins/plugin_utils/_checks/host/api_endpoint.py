@@ -37,7 +37,7 @@ def _not_tested(host: Host) -> Finding | None:
         return Skipped(_ID, refusals.NEITHER)
     if not endpoint:
         return Unknown(_ID, NO_SETTINGS)
-    if not endpoint["load_balancer"]:
+    if not endpoint["load_balancer"] and endpoint["host"] != (endpoint["virtual_ip"] or ""):
         return Skipped(_ID, "The nodes do not use an external load balancer.")
     if not (endpoint["host"] and endpoint["port"]):
         return Unknown(_ID, "loadbalancer_apiserver is invalid or depends on facts.")

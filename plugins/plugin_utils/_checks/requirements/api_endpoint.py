@@ -165,20 +165,24 @@ RULES = (
         "check.",
     ),
     Rule(
-        lambda v: _vip_is_endpoint(v) and not v.on("kube_vip_lb_enable") and not _binds_all(v),
+        lambda v: _vip(v) and not v.on("kube_vip_lb_enable") and not _binds_all(v),
         "The API server listens only on <kube_apiserver_bind_address>, so it refuses connections to the virtual IP "
         "<kube_vip_address>.",
         "Remove kube_apiserver_bind_address.",
     ),
+)
+
+MISSING = (
     Rule(
         lambda v: (
-            _vip(v)
-            and v.network("kube_vip_address")
-            and not _vip_is_endpoint(v)
-            and (not v["loadbalancer_apiserver"] or v.network(_ADDRESS))
+            len((v.values.raw("groups") or {}).get("kube_control_plane", ())) > 1
+            and not _vip(v)
+            and v.values.raw("loadbalancer_apiserver") is None
+            and not v.values.raw("supplementary_addresses_in_ssl_keys")
         ),
-        "kube_vip_address (<kube_vip_address>) is not the address in loadbalancer_apiserver, so nodes do not use it.",
-        "Set loadbalancer_apiserver: {address: <kube_vip_address>, port: <kube_apiserver_port>}.",
+        "The API servers have no shared address, so a kubeconfig stops working if the host that it names fails.",
+        "Run k8n.cluster.init with -e k8n_api_address=IP, an unused address in their subnet. In a routed network, set "
+        "loadbalancer_apiserver to an external load balancer.",
         "warn",
     ),
 )

@@ -26,6 +26,7 @@ from .model import CHECKS, Rule, UnresolvedError, Variables
 TABLES = {
     "setting_invalid": formats.RULES,
     "api_endpoint_misconfigured": api_endpoint.RULES,
+    "api_address_missing": api_endpoint.MISSING,
     "dns_misconfigured": dns.RULES,
     "network_misconfigured": networking.RULES,
     "component_misconfigured": (*components.RULES, *feature_gates.RULES),

@@ -25,7 +25,7 @@ from ..model import INVENTORY, Check, Stage
 if TYPE_CHECKING:
     from ..._kubespray.settings.values import Values
 
-CHECKS = tuple(
+_BLOCKING = tuple(
     Check(name, title, "block", Stage.INVENTORY, INVENTORY)
     for name, title in {
         "setting_invalid": "addresses, names, ports and paths have a valid format",
@@ -34,6 +34,16 @@ CHECKS = tuple(
         "network_misconfigured": "the network plugin and the subnets have the settings that they require",
         "component_misconfigured": "API server, kubelet, runtime and add-ons have the settings that they require",
     }.items()
+)
+CHECKS = (
+    *_BLOCKING,
+    Check(
+        "api_address_missing",
+        "several API servers have a shared address",
+        "warn",
+        Stage.INVENTORY,
+        INVENTORY,
+    ),
 )
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network
 

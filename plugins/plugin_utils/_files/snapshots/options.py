@@ -106,6 +106,10 @@ class Options:
         return words
 
     @property
+    def is_uploading(self) -> bool:
+        return bool(self._value(UPLOAD, None))
+
+    @property
     def copied(self) -> Path:
         """The state file that names the last snapshot copied to hosts, then those hosts, one per line."""
         return self.inventory_dir / ".k8n" / "snapshot-copies"
@@ -125,7 +129,7 @@ class Options:
 
     @property
     def max_age_hours(self) -> int:
-        return self._number(MAX_AGE, 0, "such as 26, or 0 for no limit")
+        return self._number(MAX_AGE, 26, "such as 26, or 0 for no limit")
 
     def is_set(self, name: str) -> bool:
         return any(name in each for each in self._sources)

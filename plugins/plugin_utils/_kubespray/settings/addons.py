@@ -179,6 +179,13 @@ def _has_approver(values: Values) -> bool:
     return bool(values.flag("kubelet_rotate_server_certificates") if own is None else own)
 
 
+def approver_resolves_nodes(values: Values) -> bool:
+    """Return whether kubelet-csr-approver would deny the request of a node whose name is not in DNS."""
+    given = values.get("kubelet_csr_approver_values")
+    bypass = given.get("bypassDnsResolution") if isinstance(given, Mapping) else None
+    return _has_approver(values) and not values.truth(bypass)
+
+
 def _has_cni_chart(values: Values) -> bool:
     custom = values.text("kube_network_plugin") == "custom_cni"
     return custom and bool(values.text("custom_cni_chart_release_name"))

@@ -31,13 +31,13 @@ def read(root: Path, values: Values) -> dict[str, Any]:
     if address and (root / File.HOSTS_FILE_TASKS).is_file():
         name = address
     port = str(balancer.get("port") or values.number("kube_apiserver_port"))
-    kube_vip = values.flag("kube_vip_enabled")
+    virtual_ip = _host(values.text("kube_vip_address")) if values.flag("kube_vip_enabled") else None
     return {
         "load_balancer": values.raw("loadbalancer_apiserver") is not None and name != "localhost",
-        "host": name or address,
+        "host": (name or address) if values.raw("loadbalancer_apiserver") else virtual_ip,
         "address": address,
         "port": int(port) if port.isdecimal() and int(port) < 65536 else None,
-        "virtual_ip": _host(values.text("kube_vip_address")) if kube_vip else None,
+        "virtual_ip": virtual_ip,
         "first_host": values.text("inventory_hostname"),
     }
 

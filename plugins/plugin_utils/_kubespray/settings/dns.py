@@ -9,12 +9,13 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any
 
 from ..contract.declared import File, Search
-from . import files
+from . import addons, files
 from .values import Values
 
 _FILE = Search.RESOLV_CONF
@@ -53,6 +54,8 @@ def read(root: Path, values: Values, extra_vars: Collection[str]) -> dict[str, A
         "upstream": None
         if unresolved
         else [str(each) for each in _list(values, "upstream_dns_servers")],
+        "resolves_nodes": addons.approver_resolves_nodes(values),
+        "own_names": re.findall(r"[\w.:-]+", values.text("dns_etchosts") or ""),
         "zone_servers": [
             str(server)
             for zone in zones

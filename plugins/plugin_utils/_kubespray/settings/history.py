@@ -23,7 +23,8 @@ from ..._files.state import git
 from ..._text import secrets
 from ..._text.outside import OutsideError, bounded, show
 from ..._text.words import some
-from . import disclosure
+from ..collection import SAMPLE
+from . import disclosure, files
 from .chosen import Chosen, Digests, is_secret
 from .recorded import KEYED, Recorded, Tables
 from .sources import EXTRA
@@ -129,8 +130,23 @@ class History:
                     is_plain = name in self.plain[host] or not (new or is_secret(name, default))
                     same = map(self._sealed, self.chosen.renderings(host, name) if is_plain else ())
                     yield name, host, old not in (new or self._keyed(host, default), *same)
+                elif new in keyed and self._is_sample(name, host):
+                    yield name, host, False
                 else:
                     yield name, host, None if new in keyed else True
+
+    def _is_sample(self, name: str, host: str) -> bool:
+        """Return whether a variable has the text of Kubespray's sample, in the file from which it was recorded.
+
+        Such a value, a path or a lookup, is hidden only because of its name.
+        """
+        source, raw = self.chosen.source(host, name), self.values(host).raw(name)
+        was = self.recorded.sources.get(name, {}).get(self.recorded.hosts[host].get(name, ""))
+        if not (source and source.label == was and was.startswith("group_vars/")):
+            return False
+        path = (self.root / SAMPLE).parent / was
+        sample = files.variables(path) if path.is_file() else {}
+        return name in sample and show(sample[name], _LONGEST) == show(raw, _LONGEST)
 
     def changed(self, before: Digests) -> dict[str, list[str]]:
         """The variables that have changed, each with its hosts."""

@@ -38,6 +38,7 @@ PER_HOST = (
     "macvlan_interface",
     "kube_apiserver_bind_address",
     "kube_apiserver_node_port_range",
+    "kube_override_hostname",
     "kube_resolv_conf",
     "containerd_static_binary",
     "nameservers",

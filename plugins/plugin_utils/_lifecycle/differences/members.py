@@ -20,6 +20,7 @@ from typing import NamedTuple
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
 
 from ..._checks.commands import playbook, redeploy
+from ..._checks.deployed.model import PULL
 from ..._inventory.deployed import FILE, Deployed
 from ..._inventory.quorum import majority
 from ..._inventory.roles import CONTROL_PLANE, ETCD
@@ -162,7 +163,7 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
             f"etcd has members whose hosts are in neither the inventory nor {FILE}: "
             f"{some(change.unknown_members.values())}.",
             Fix(
-                "Add the hosts to the inventory, or remove their members from etcd.",
+                f"{PULL} Otherwise add the hosts to the inventory, or remove their members from etcd.",
                 [
                     on_host(
                         f"etcdctl.sh member remove {member_id}",

@@ -10,13 +10,17 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from ..._inventory import quorum
 from ..._text.lines import counted
+from ..._text.outside import word
 from ..._text.words import some
 from ..draining import drains, waves
+from ..step import Step
+from ..steps.renew import Renew
 from ..upgrades.interrupts import LOSSES
 from .options import ALWAYS, IF_REQUIRED, Options
 from .progress import Progress
@@ -66,6 +70,16 @@ class Plan(NamedTuple):
             for host in self.unfinished
             if work.update or work.tasks or host in self.progress.active or self.needs_reboot(host)
         ]
+
+    @property
+    def renewal(self) -> Step | None:
+        """The renewal of the selected hosts' certificates that are due. It waits for an interrupted wave."""
+        cluster, options = self.survey.cluster, self.request.options
+        if self.progress.active or self.survey.findings.blocking:
+            return None
+        step = Renew.of_kubernetes(cluster, {*cluster.hosts} - {*options.hosts})
+        # Leave out the other hosts as if they were dead.
+        return step and replace(step, dead=tuple(sorted({*cluster.hosts} - {*options.hosts})))
 
     def needs_reboot(self, host: str) -> bool:
         """Return whether the host must reboot. Under if_required, an unknown status counts as required."""
@@ -164,6 +178,8 @@ def describe(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[str]:
     yield f"\nMAINTENANCE PLAN for {counted(len(pending))}: {progress.work}."
     if progress.done or progress.active:
         yield f"Resuming the maintenance started at {progress.started}. Finished: {some(progress.done) or 'none'}."
+    if renewal := plan.renewal:
+        yield f"First: {renewal.title}. {' '.join(renewal.effects)}"
     if plan.leaving:
         yield f"The interrupted wave is split. Back in service until a later wave: {some(plan.leaving)}."
     if skipped := [host for host in plan.unfinished if host not in pending]:
@@ -202,6 +218,8 @@ def _effects(plan: Plan, host: str, forecast: Mapping[str, Any]) -> Iterator[str
         return
     if plan.is_control_node(host):
         yield "This is the control node. If it needs a reboot, the run stops for you to reboot it."
+    if plan.progress.work.update and system:
+        yield _packages(system.packages)
     if plan.progress.work.reboot == IF_REQUIRED and system and system.reboot_required is None:
         yield "Its operating system cannot tell whether a reboot is required, so it is rebooted."
     if is_node and (drain := plan.drain(host, forecast)):
@@ -209,6 +227,13 @@ def _effects(plan: Plan, host: str, forecast: Mapping[str, Any]) -> Iterator[str
         yield f"Pods to evict: {drain['pods']}. Blocking PodDisruptionBudgets: {blocking}."
         yield from drain["notes"]
         yield from (f"{some(drain[key])}: {text}." for key, text in LOSSES.items() if drain[key])
+
+
+def _packages(names: Sequence[str] | None) -> str:
+    if names is None:
+        return "Pending packages: unknown."
+    listed = some(map(word, names), 20) or "none"
+    return f"Pending packages, before the package lists are refreshed: {listed}."
 
 
 def _downtime(survey: Survey, pending: Collection[str]) -> str:

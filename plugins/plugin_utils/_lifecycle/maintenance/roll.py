@@ -65,7 +65,14 @@ class Roll:
         # Wait for interrupted control plane and etcd hosts to start first. If the only API server has just rebooted,
         # the inspection would otherwise learn nothing.
         settle = [host for host in active if host in request.core]
-        results = self.child({"settle": settle, "inspect": hosts, "test": not active})
+        results = self.child(
+            {
+                "settle": settle,
+                "inspect": hosts,
+                "test": not active,
+                "lists_packages": request.options.work.update,
+            }
+        )
         if results is None:
             raise RefusedError(
                 "", "Cannot inspect the cluster: fix the error above. Nothing changed."

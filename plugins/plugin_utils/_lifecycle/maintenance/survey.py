@@ -23,7 +23,7 @@ from ..._checks.deployed import gather
 from ..._checks.deployed.situation import Situation, installed, of_run
 from ..._checks.workload import evaluation, records
 from ..._live.cluster import Cluster
-from ..._live.shape import Maybe, fits
+from ..._live.shape import Added, Maybe, fits
 from .. import health
 
 # Results by registered variable of maintain_hosts.yml (without the __k8n_ prefix), then by host.
@@ -32,7 +32,7 @@ REGISTERED = ("cluster_probe", "traffic", "system")
 REGISTERED_ONCE = ("wanted", "forecast", "health_check")
 _SYSTEM = {
     "boot": str, "boot_id": str, "pid_namespace": str, "reboot_required": Maybe(bool), "package_manager": str,
-    "unheld": [str],
+    "unheld": [str], "packages": Added([str]),
 }  # fmt: skip
 # The initial PID namespace (the kernel's PROC_PID_INIT_INO).
 _INITIAL_NAMESPACE = "pid:[4026531836]"
@@ -49,6 +49,7 @@ class System(NamedTuple):
     reboot_required: bool | None
     package_manager: str
     unheld: Sequence[str]
+    packages: Sequence[str] | None = None
 
     def runs(self, process: Mapping[str, str]) -> bool:
         """Return whether a process runs on this host, directly or in a container.
@@ -116,7 +117,7 @@ class Survey(NamedTuple):
 def systems(results: Results) -> dict[str, System]:
     """Return the maintenance_probe result of each host that has a valid one."""
     return {
-        host: System(*(each[key] for key in System._fields))
+        host: System(*(each.get(key) for key in System._fields))
         for host, each in results["system"].items()
         if fits(each, _SYSTEM)
     }

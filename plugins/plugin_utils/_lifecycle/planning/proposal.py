@@ -187,7 +187,12 @@ def _with_settings(made: model.Plan, view: View) -> model.Plan:
         steps = disruption.described(steps, settings.history, names, view.cluster, view.observed)
     # Follow-up actions, such as restarts, need all hosts, so omit them from an upgrade that skips dead workers.
     if not (view.release and view.given.dead):
-        steps = view.effects.attach(steps, names)
+        first = [step for step in steps if step.postponed]
+        later = first[0].postponed if first else names
+        steps = (
+            *view.effects.attach(first, [name for name in names if name not in later]),
+            *view.effects.attach(steps[len(first) :], later),
+        )
     if any(
         each["action"] == CHECKPOINT
         for step in steps

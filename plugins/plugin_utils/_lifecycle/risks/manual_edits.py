@@ -19,6 +19,7 @@ import yaml
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.addon_objects import EDITED
 
 from ..._checks.deployed import drift
+from ..._checks.deployed.model import PULL
 from ..._kubespray.index import source
 from ..._kubespray.index.tasks import Task
 from ..._kubespray.prediction import keeping, whole_files
@@ -74,7 +75,7 @@ class Overwritten(NamedTuple):
         if self.hosts and NAME not in confirmed:
             yield (
                 f"Kubespray would overwrite manual edits on {some(self.hosts)}.",
-                "Set the variables listed above, or undo the edits. To lose them, "
+                f"{PULL} Otherwise set the variables listed above, or undo the edits. To lose them, "
                 f"add: -e {CONFIRM}={','.join([*confirmed, NAME])}",
             )
 

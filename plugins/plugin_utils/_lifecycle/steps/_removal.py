@@ -21,6 +21,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 )
 
 from ..._checks.commands import playbook
+from ..._checks.deployed.nodes import foreign_fix
 from ..._inventory import leaving
 from ..._inventory.deployed import FILE
 from ..._live.addresses import hosts_of, normal
@@ -131,14 +132,7 @@ def candidates(context: PlanContext) -> Iterator[Candidate | Refusal]:
         elif name not in addresses:
             yield (
                 f"{name} is not removed: it is a node of the cluster, but neither the inventory nor {FILE} lists it.",
-                Fix(
-                    "Add it to the inventory, or delete the node.",
-                    [
-                        on_control_plane(
-                            f"kubectl delete node {word(name)}", purpose="If it is permanently lost"
-                        )
-                    ],
-                ),
+                foreign_fix([node]),
             )
         else:
             yield Candidate(node, reached[name])

@@ -62,22 +62,23 @@ class Renew(PartialStep):
 
     @classmethod
     def plan(cls, context: PlanContext) -> Iterator[Planned]:
-        cluster, new = context.cluster, context.new
-        by: dict[str, list[str]] = {}
-        for host in cluster.hosts:
-            for each in ending(cluster, host) if host not in new else ():
-                if host not in by.setdefault(each.maker, []):
-                    by[each.maker].append(host)
-        heads, kubelets = by.get(KUBEADM, []), by.get(KUBELET, [])
-        if hosts := tuple(host for host in cluster.hosts if host in {*heads, *kubelets}):
-            step = cls(hosts, "renew", {}, {}, tuple(_effects(cluster, heads, kubelets)))
-            if heads:
-                through = min(cluster.etcd, key=lambda host: host not in cluster.control_plane)
-                effects = ("An etcd snapshot is taken first.", *step.effects)
-                step = replace(step, through=through, effects=effects)
+        if step := cls.of_kubernetes(context.cluster, context.new):
             yield step
-        if ETCD in by:
-            yield cls(tuple(by[ETCD]), "cluster", _REFRESH, {}, (WHOLE_RUN,))
+        if members := _due(context.cluster, context.new, ETCD):
+            yield cls(tuple(members), "cluster", _REFRESH, {}, (WHOLE_RUN,))
+
+    @classmethod
+    def of_kubernetes(cls, cluster: Cluster, left_out: Collection[str]) -> Renew | None:
+        """Return the step for the certificates of kubeadm and the kubelets, if any is due."""
+        heads, kubelets = (_due(cluster, left_out, maker) for maker in (KUBEADM, KUBELET))
+        if not (hosts := tuple(host for host in cluster.hosts if host in {*heads, *kubelets})):
+            return None
+        step = cls(hosts, "renew", {}, {}, tuple(_effects(cluster, heads, kubelets)))
+        if not heads:
+            return step
+        through = min(cluster.etcd, key=lambda host: host not in cluster.control_plane)
+        effects = ("An etcd snapshot is taken first.", *step.effects)
+        return replace(step, through=through, effects=effects)
 
     @property
     def kind(self) -> str:
@@ -102,6 +103,14 @@ class Renew(PartialStep):
 
     def advice(self) -> str:
         return f"Renewed certificates stay in place. The others remain valid until they expire. {FIX_TASK}"
+
+
+def _due(cluster: Cluster, left_out: Collection[str], maker: str) -> list[str]:
+    return [
+        host
+        for host in cluster.hosts
+        if host not in left_out and any(each.maker == maker for each in ending(cluster, host))
+    ]
 
 
 def _effects(cluster: Cluster, heads: Collection[str], kubelets: Collection[str]) -> Iterator[str]:

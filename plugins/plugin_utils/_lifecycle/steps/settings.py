@@ -15,13 +15,14 @@ from dataclasses import dataclass, field, replace
 from ..._kubespray.reach import Reach
 from ..._kubespray.selection import DOWNLOAD, FACTS
 from ..._live.cluster import Cluster
+from ..._live.installed import parse
 from ..._text.fixes import Caution
 from ..._text.words import some
 from .. import playbooks, step_runs
 from ..context import PlanContext, RunContext
 from ..differences.changes import UPGRADE_SETUP, Changes, also_applied
 from ..messages import KUBELET_RESTARTS, SETTINGS_KEPT, WHOLE_RUN
-from ..options import FULL_RUN
+from ..options import ENCRYPTS, FULL_RUN
 from ..playbooks import (
     AFTER_DEPLOY,
     KUBESPRAY,
@@ -91,6 +92,11 @@ class Settings(Step):
                 made[whole] = replace(
                     made[whole], effects=(*made[whole].effects, also_applied(come))
                 )
+        if ENCRYPTS in left and _is_unencrypted(cluster):
+            # Encryption has no rollback. It comes last and alone, so that the other settings keep theirs.
+            own = {name: left.pop(name) for name in [*left] if name.startswith("kube_encrypt")}
+            made += [_step(left, changes, cluster)] if left else []
+            made, left = [replace(step, postponed=tuple(own)) for step in made], own
         if left:
             made.append(_step(left, changes, cluster))
         return made
@@ -106,7 +112,11 @@ class Settings(Step):
 
     @property
     def title(self) -> str:
-        return self.heading.format(", ".join(self.settings))
+        return self.heading.format(some(self.settings))
+
+    @property
+    def outdates_kubeconfig(self) -> bool:
+        return any(name.startswith("kube_vip_") for name in self.settings)
 
     def remainder_of(self, saved: Step) -> Step | None:
         """Return the step to run for the approved step `saved`, keeping the tags of that step.
@@ -126,6 +136,8 @@ class Settings(Step):
     def commands(self, context: RunContext) -> Iterator[Command]:
         if self.is_whole_run and not self.rolling:
             yield from step_runs.deploy(self)
+            if self.outdates_kubeconfig and (context.folder / step_runs.KUBECONFIG).exists():
+                yield from step_runs.check(self, context, playbooks.VERIFY, *playbooks.AFTER_STEP)
             return
         tags = ["--tags", self.tags] if self.tags else []
         given, skipped = extra_vars(**self.variables), step_runs.skipped(self)
@@ -167,6 +179,11 @@ class Settings(Step):
 
     def advice(self) -> str:
         return SETTINGS_KEPT
+
+
+def _is_unencrypted(cluster: Cluster) -> bool:
+    found = (parse(cluster.part(host, "installed")) for host in cluster.control_plane)
+    return all(each and each.encryption_keys is None for each in found)
 
 
 def _step(reached: Mapping[str, Reach], changes: Changes, cluster: Cluster) -> Step:
