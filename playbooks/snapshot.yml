@@ -142,11 +142,11 @@
           k8n.cluster.__internal.backup.snapshot_record:
             taken: "{{ __k8n_stored.taken }}"
             sha256: "{{ __k8n_stored.sha256 }}"
-            kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+            kube_config_dir: "{{ hostvars[item].kube_config_dir | default(omit) }}"
             # The data of a member without a leader may be older than those snapshots.
             etcd_backup_prefix: >-
-              {{ etcd_backup_prefix | default('/var/backups')
-                 if etcd_backup_retention_count is undefined
+              {{ hostvars[item].etcd_backup_prefix | default('/var/backups')
+                 if hostvars[item].etcd_backup_retention_count is undefined
                     and inventory_hostname in groups['_k8n_etcd_serving'] | default([]) else omit }}
           loop: >-
             {{ groups['_k8n_etcd_serving'] | default([]) + groups['_k8n_etcd_stored'] | default([])

@@ -72,6 +72,7 @@ jobs:
         files:
           - life_default
           - life_stacked
+          - life_production
           - one_host example three_hosts broken two_members interrupted_early interrupted_late bundle
           - demo settings plain_kubespray default_upgrade
           - runners tagged_release
@@ -79,7 +80,7 @@ jobs:
       - name: What comes before make
         run: |
           apt-get update -q
-          apt-get install -qy --no-install-recommends ca-certificates git golang-go make
+          apt-get install -qy --no-install-recommends ca-certificates git golang-go haproxy make
       - uses: actions/checkout@v6
         with:
           # One stage runs an earlier release.

@@ -221,8 +221,9 @@ class DefaultCluster(LabCluster):
         self.unpack(["tar", "-c", "-C", variables, "."], "prod/group_vars/k8s_cluster")
 
     def deploy(self, extra=""):
-        """Run `up` as the README describes."""
-        self.configure(self.place, extra)
+        """Run `up` as the README describes. A cluster with mixed hosts starts unencrypted, like an older one."""
+        unencrypted = "kube_encrypt_secret_data: false\n" if self.has_mixed_hosts else ""
+        self.configure(self.place, unencrypted + extra)
         return self.shell(
             ". start/bin/activate && ansible-playbook k8n.cluster.up -K -e k8n_dir=prod "
             f"-e k8n_nodes={','.join(self.hosts.values())} -e k8n_user=server {OFFLINE}"

@@ -20,7 +20,8 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from .._text.outside import show, word
 from .._text.words import did_you_mean, some
 
-USER, ROLE, DAYS, REVOKE = (f"k8n_kubeconfig_{each}" for each in ("user", "role", "days", "revoke"))
+USER, ROLE = "k8n_kubeconfig_user", "k8n_kubeconfig_role"
+DAYS, REVOKE = "k8n_kubeconfig_days", "k8n_kubeconfig_revoke"
 # Kubernetes, kubeadm and Kubespray give rights to names with a colon, and to some that start with kube- or kubernetes-.
 _NAME = re.compile(r"(?!kube(rnetes)?-)[a-z0-9][a-z0-9._@-]{0,63}")
 _STANDARD = ("view", "edit", "admin", "cluster-admin")

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import json
 
-from _cluster import ETCDCTL, SNAPSHOT, well
+from _cluster import APPLY, ETCDCTL, PLAN, SNAPSHOT, well
 from _default import FIRST, SECOND
-from _drill import carry_out, change, follow_advice
+from _drill import carry_out, follow_advice
 from _fixes import printed
 from _invariants import verify
 from _kubernetes import items, kubectl
@@ -40,7 +40,17 @@ def encrypt(cluster):
     snapshots = cluster.directory / ".k8n/snapshots"
     old = max(snapshots.iterdir())
 
-    change(cluster, kube_encrypt_secret_data=True)
+    cluster.set_variables(kube_encrypt_secret_data=True, event_ttl_duration="2h0m0s")
+    planned = well(cluster.run(*PLAN))
+    assert [each["settings"] for each in cluster.state_file("plan.json")["steps"]] == [
+        ["event_ttl_duration"],
+        ["kube_encrypt_secret_data"],
+    ]
+    assert (
+        planned.index("is rolled back") < planned.index("2. Apply") < planned.index("No rollback")
+    )
+    well(cluster.run(*APPLY))
+    cluster.said(FIRST, "grep -q event-ttl=2h /etc/kubernetes/manifests/kube-apiserver.yaml")
     assert _secrets(cluster) == before
     for key in cluster.said(
         FIRST, f"{ETCDCTL} get /registry/secrets/ --prefix --keys-only"

@@ -1220,6 +1220,12 @@ faults:
 # Checks that cannot be made to fail on a lab host. `why` gives the reason, and `test` names the test that covers the
 # check with made-up values. `recorded` names a test that uses output recorded from a real system.
 seams:
+  - check: api_address_missing
+    why: The fault is in the variables of the whole cluster.
+    test: tests/unit/plugins/plugin_utils/_checks/requirements/test_requirement_rules.py
+  - check: node_name_not_in_dns
+    why: The fault is in the variables of the whole cluster.
+    test: tests/unit/plugins/plugin_utils/_checks/host/test_judge_node_name.py
   - check: other_cluster
     why: It needs two clusters.
     test: tests/unit/plugins/plugin_utils/_checks/settings/test_identity.py

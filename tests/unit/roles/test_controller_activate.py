@@ -57,12 +57,12 @@ def test_activate_fails_in_a_copied_directory(shell: str, prod: Path) -> None:
     assert (done.returncode, done.stdout) == (1, "")
     assert done.stderr == (
         f"./activate was copied or moved, and still points to {prod}. To use this directory, "
-        "run k8n.cluster.controller, then k8n.cluster.init, each with -e k8n_dir=.\n"
+        "run k8n.cluster.controller with -e k8n_dir=.\n"
     )
     # Only bash and zsh expose the path of the sourced file.
     if shell != "dash":
         done = source(shell, prod.parent, f"{staging}/activate")
-        assert done.stderr.endswith(f" each with -e k8n_dir={staging}\n")
+        assert done.stderr.endswith(f" with -e k8n_dir={staging}\n")
 
 
 @pytest.mark.parametrize("shell", ["dash", "bash", "zsh"])

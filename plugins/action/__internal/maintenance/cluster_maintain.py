@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any, ClassVar
@@ -36,10 +37,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance
     refusals,
     survey,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance.plan import Request
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance.plan import (
+    Plan,
+    Request,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance.roll import Roll
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.step import Step
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.renew import Renew
 
 display = Display()
 
@@ -78,9 +82,11 @@ class ActionModule(ControllerAction):
         try:
             plan = roll.prepare()
             hosts = [host for batch in plan.batches() for host in batch]
+            if renewal := _renewal(plan):
+                runs.announce(f"\nFIRST: {renewal.title}. {' '.join(renewal.effects)}")
             runs.announce(f"\n{reset.identity(directory, [*request.zones])}")
             if not check_mode:
-                asks = (hosts or plan.renewal) and not streams.in_runner()
+                asks = (hosts or renewal) and not streams.in_runner()
                 agreed = terminal.agreed(display, "Start the maintenance?", False) if asks else None
                 if agreed is False:
                     raise RefusedError("", "Cancelled. Nothing changed.")
@@ -92,12 +98,12 @@ class ActionModule(ControllerAction):
                     )
                 started = True
                 with attempt.recorded(directory, operation.MAINTAIN):
-                    if plan.renewal:
-                        _renew(plan.renewal, directory, call)
+                    if renewal:
+                        _renew(renewal, directory, call)
                     hosts = roll.execute(plan)
         except (StoppedError, terminal.StoppedError) as exc:
             raise RefusedError("", runs.INTERRUPTED, changed=started) from exc
-        return {"changed": bool(hosts or plan.renewal), "hosts": hosts}
+        return {"changed": bool(hosts or renewal), "hosts": hosts}
 
     def _request(self, parent: Parent, task_vars: Mapping[str, Any]) -> Request:
         inventory, hostvars = task_vars["groups"], task_vars["hostvars"]
@@ -116,7 +122,18 @@ class ActionModule(ControllerAction):
         )
 
 
-def _renew(step: Step, directory: Path, call: Callable[[Sequence[str]], int]) -> None:
+def _renewal(plan: Plan) -> Renew | None:
+    """Return the renewal of the selected hosts' certificates that are due. It waits for an interrupted wave."""
+    cluster = plan.survey.cluster
+    if plan.progress.active or plan.survey.findings.blocking:
+        return None
+    others = tuple(host for host in cluster.hosts if host not in plan.request.options.hosts)
+    step = Renew.of_kubernetes(cluster, others)
+    # A step leaves out the hosts in `dead`.
+    return step and replace(step, dead=others)
+
+
+def _renew(step: Renew, directory: Path, call: Callable[[Sequence[str]], int]) -> None:
     runs.announce(f"\n{step.title}")
     if any(map(call, step.commands(RunContext((), directory)))):
         message = f"STOPPED: {step.advice()} Then run the same command again."

@@ -12,6 +12,8 @@ They follow Kubespray's docs/operations/ha-mode.md and docs/ingress/kube-vip.md.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from ..._kubespray.settings.addons import cilium_value
 from .model import Rule, Variables
 
@@ -175,7 +177,8 @@ RULES = (
 MISSING = (
     Rule(
         lambda v: (
-            len((v.values.raw("groups") or {}).get("kube_control_plane", ())) > 1
+            isinstance(groups := v.values.raw("groups"), Mapping)
+            and len(groups.get("kube_control_plane", ())) > 1
             and not _vip(v)
             and v.values.raw("loadbalancer_apiserver") is None
             and not v.values.raw("supplementary_addresses_in_ssl_keys")

@@ -26,10 +26,10 @@ from .model import CHECKS, Rule, UnresolvedError, Variables
 TABLES = {
     "setting_invalid": formats.RULES,
     "api_endpoint_misconfigured": api_endpoint.RULES,
-    "api_address_missing": api_endpoint.MISSING,
     "dns_misconfigured": dns.RULES,
     "network_misconfigured": networking.RULES,
     "component_misconfigured": (*components.RULES, *feature_gates.RULES),
+    "api_address_missing": api_endpoint.MISSING,
 }
 _PLACEHOLDER = re.compile(r"<([\w.]+)>")
 _MAX_SHOWN = 120

@@ -24,7 +24,8 @@ from ..._text import secrets
 from ..._text.outside import OutsideError, bounded, show
 from ..._text.words import some
 from ..collection import SAMPLE
-from . import disclosure, files
+from ..index.parsing import parse
+from . import disclosure
 from .chosen import Chosen, Digests, is_secret
 from .recorded import KEYED, Recorded, Tables
 from .sources import EXTRA
@@ -145,8 +146,8 @@ class History:
         if not (source and source.label == was and was.startswith("group_vars/")):
             return False
         path = (self.root / SAMPLE).parent / was
-        sample = files.variables(path) if path.is_file() else {}
-        return name in sample and show(sample[name], _LONGEST) == show(raw, _LONGEST)
+        sample = parse(path.read_text(encoding="utf-8")).get("content") if path.is_file() else None
+        return isinstance(sample, dict) and isinstance(raw, str) and sample.get(name) == raw
 
     def changed(self, before: Digests) -> dict[str, list[str]]:
         """The variables that have changed, each with its hosts."""

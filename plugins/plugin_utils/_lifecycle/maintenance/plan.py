@@ -10,7 +10,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import replace
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
@@ -19,8 +18,6 @@ from ..._text.lines import counted
 from ..._text.outside import word
 from ..._text.words import some
 from ..draining import drains, waves
-from ..step import Step
-from ..steps.renew import Renew
 from ..upgrades.interrupts import LOSSES
 from .options import ALWAYS, IF_REQUIRED, Options
 from .progress import Progress
@@ -70,16 +67,6 @@ class Plan(NamedTuple):
             for host in self.unfinished
             if work.update or work.tasks or host in self.progress.active or self.needs_reboot(host)
         ]
-
-    @property
-    def renewal(self) -> Step | None:
-        """The renewal of the selected hosts' certificates that are due. It waits for an interrupted wave."""
-        cluster, options = self.survey.cluster, self.request.options
-        if self.progress.active or self.survey.findings.blocking:
-            return None
-        step = Renew.of_kubernetes(cluster, {*cluster.hosts} - {*options.hosts})
-        # Leave out the other hosts as if they were dead.
-        return step and replace(step, dead=tuple(sorted({*cluster.hosts} - {*options.hosts})))
 
     def needs_reboot(self, host: str) -> bool:
         """Return whether the host must reboot. Under if_required, an unknown status counts as required."""
@@ -178,8 +165,6 @@ def describe(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[str]:
     yield f"\nMAINTENANCE PLAN for {counted(len(pending))}: {progress.work}."
     if progress.done or progress.active:
         yield f"Resuming the maintenance started at {progress.started}. Finished: {some(progress.done) or 'none'}."
-    if renewal := plan.renewal:
-        yield f"First: {renewal.title}. {' '.join(renewal.effects)}"
     if plan.leaving:
         yield f"The interrupted wave is split. Back in service until a later wave: {some(plan.leaving)}."
     if skipped := [host for host in plan.unfinished if host not in pending]:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 import subprocess
 from pathlib import Path
 
@@ -337,3 +338,35 @@ def test_advice_for_many_hosts_gives_a_dedicated_control_plane(tmp_path: Path) -
     done = up(tmp_path, *given, *advice[1].split())
     assert re.findall(r"node-10-1-1-(\d) True ", done.stdout) in (["5", "6"], ["6", "5"])
     assert "With one control plane host" not in done.stdout
+
+
+def test_a_clone_has_the_same_files_and_finds_its_own_known_hosts_from_anywhere(tmp_path):
+    (tmp_path / "keys").write_text(f"10.1.1.2,10.1.1.3 ssh-ed25519 {KEY}\n")
+    given = ("-e", "k8n_nodes=10.1.1.2-3 k8n_known_hosts=keys k8n_profile=hardened")
+    first, second = tmp_path / "first", tmp_path / "the second"
+    for directory in (first, second):
+        kubespray_inside(directory)
+        done = isolated_ansible.ansible(
+            tmp_path,
+            "playbook",
+            "-i",
+            "localhost,",
+            "k8n.cluster.init",
+            *given,
+            "-e",
+            f"k8n_dir='{directory}'",
+        )
+        assert done.returncode == 0 and "WARNING" not in done.stdout, done.stdout
+    for name in ("ansible.cfg", ".k8n/init.json", "group_vars/k8s_cluster/production-hardened.yml"):
+        assert (first / name).read_text() == (second / name).read_text()
+    config = str(second / "ansible.cfg")
+    listed = isolated_ansible.ansible(
+        tmp_path, "inventory", "--list", "--yaml", ANSIBLE_CONFIG=config
+    )
+    arguments = re.search(
+        r"ansible_ssh_args: (.*?)\n +(?:ip|etcd_member_name):", listed.stdout, re.S
+    )[1]
+    resolved = subprocess.check_output(
+        ["ssh", "-G", *shlex.split(" ".join(arguments.split())), "host"], text=True
+    )
+    assert f"userknownhostsfile {second}/known_hosts\n" in resolved

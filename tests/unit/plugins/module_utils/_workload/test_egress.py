@@ -18,7 +18,7 @@ def test_egress_test_targets_the_image_registry_with_a_local_or_remote_resolver(
     (tmp_path / "kubelet-config.yaml").write_text(
         f"clusterDNS:\n- 169.254.25.10\nresolvConf: {tmp_path}/resolv.conf\n"
     )
-    monkeypatch.setattr(egress.dns, "ask", lambda *_given: None)
+    monkeypatch.setattr(egress, "ask", lambda *_given: None)
     monkeypatch.setattr(egress.socket, "gethostbyname", lambda _name: "192.0.2.80")
     names = [each.name for each in egress._destinations("a.test/pause:1", str(tmp_path))]
     assert names[-2:] == ["the name a.test", "the registry a.test:443"]

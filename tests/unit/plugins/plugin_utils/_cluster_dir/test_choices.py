@@ -32,6 +32,7 @@ def test_files_hold_the_values_that_this_run_uses():
         == [
             {"upstream_dns_servers": ["192.0.2.53"]},
             {"kube_proxy_mode": "nftables"},
+            {"kube_encrypt_secret_data": True},
         ]
         == [{each.name: each.value} for each in chosen]
     )
@@ -48,7 +49,9 @@ def test_nothing_is_chosen_for_an_existing_cluster():
 
 def test_hosts_without_a_common_dns_server_are_refused_until_the_user_chooses():
     assert "or to [] if there are none" in attempt(BLANK, "nameserver 192.0.2.54\n")[1]
-    chosen = make(BLANK, "nameserver 192.0.2.54\n", upstream_dns_servers=[])
+    chosen = make(
+        BLANK, "nameserver 192.0.2.54\n", upstream_dns_servers=[], kube_encrypt_secret_data=False
+    )
     assert [each.name for each in chosen] == ["kube_proxy_mode"]
 
 

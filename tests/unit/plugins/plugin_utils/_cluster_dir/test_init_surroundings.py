@@ -149,9 +149,9 @@ def test_ara_installed_in_the_cluster_directory_is_preferred_over_the_running_py
     own.mkdir()
     running.mkdir()
     python = fake_python(tmp_path / "python", str(running))
-    assert ara.callback_plugins(tmp_path, str(python)) == str(running)
+    assert ara.callback_plugins(tmp_path, str(python)) == "running"
     fake_python(tmp_path / ara.INTERPRETER, str(own))
-    assert ara.callback_plugins(tmp_path, str(python)) == str(own)
+    assert ara.callback_plugins(tmp_path, str(python)) == "own"
 
 
 @pytest.mark.parametrize("python", [sys.executable, "/nonexistent/python"])

@@ -14,7 +14,6 @@ import tarfile
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import backup
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots import owners, store
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import (
     Options,
@@ -152,15 +151,3 @@ def test_pruning_old_snapshots_never_deletes_the_one_just_taken_or_unrelated_fil
     assert len(store.snapshots(tmp_path)) == 3
     store.prune(tmp_path / f"{NAME}.tar.gz", cluster, 2)
     assert {path.name for path in tmp_path.iterdir()} == {*kept, ".clusters.json"}
-
-
-def test_verify_warns_about_a_missing_or_old_snapshot(tmp_path):
-    given = options(inventory_dir=tmp_path, k8n_snapshot_dir="kept", k8n_snapshot_max_age_hours=2)
-    (problem,) = backup.evaluate(given, 0)
-    assert problem["message"] == f"There is no etcd snapshot in {tmp_path}/kept."
-    taken = store.taken(stored(tmp_path)).timestamp()
-    assert not list(backup.evaluate(given, taken + 7200))
-    (problem,) = backup.evaluate(given, taken + 9000)
-    assert "is 2.5 hours old; k8n_snapshot_max_age_hours is 2." in problem["message"]
-    (skipped,) = backup.evaluate(options(), taken)
-    assert skipped.reason == "k8n_snapshot_max_age_hours is not set."

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
@@ -18,8 +19,17 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.ch
     Chosen,
     Digests,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import messages, model, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
+    messages,
+    model,
+    run,
+    text,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.differences import changes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.rollback import wording
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps import (
+    settings as settings_step,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import _step
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
     commands,
@@ -333,3 +343,22 @@ def test_plan_warns_that_it_cannot_detect_changed_settings_without_settings_json
             ],
         ),
     ]
+
+
+@pytest.mark.parametrize("keys", [None, ["a key"]])
+def test_enabling_encryption_is_a_last_step_unless_an_api_server_encrypts_already(
+    root, monkeypatch, keys
+):
+    installed = SimpleNamespace(encryption_keys=keys)
+    monkeypatch.setattr(settings_step, "parse", lambda _part: installed)
+    made = steps(set_to(root, kube_encrypt_secret_data=True, max_pods=2), set_to(root))
+    if keys:
+        assert [step.postponed for step in made] == [()]
+        return
+    assert [step.settings for step in made] == [("max_pods",), ("kube_encrypt_secret_data",)]
+    assert [bool(wording.why_final(step)) for step in made] == [False, True]
+    ran = []
+    for step in made:
+        run._call_for(step, ran.append, ["playbook"])
+    held = '{"kube_encrypt_secret_data": false, "_k8n_postponed": ["kube_encrypt_secret_data"]}'
+    assert ran == [["playbook", "-e", held], ["playbook"]]

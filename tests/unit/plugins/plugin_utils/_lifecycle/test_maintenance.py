@@ -141,7 +141,8 @@ def test_hosts_are_maintained_one_at_a_time_with_the_etcd_leader_last(cluster):
     assert cluster.events == [f"{phase} {host}" for host in "bca" for phase in phases]
     assert all(step["api_host"] not in step["hosts"] for step in cluster.steps[2:])
     assert len(cluster.steps) == 2 + 3 * 3
-    assert "3. a (control plane, etcd leader)\n   Pods to evict: 2." in cluster.output[0]
+    lines = "3. a (control plane, etcd leader)\n   Pending packages: unknown.\n   Pods to evict: 2."
+    assert lines in cluster.output[0]
     assert not (cluster.directory / ".k8n/maintain.json").exists()
 
 

@@ -14,8 +14,14 @@ from ansible_collections.k8n.cluster.plugins.action.__internal.preflight.between
 from ansible_collections.k8n.cluster.plugins.module_utils._host.api_endpoint import (
     keepalived_manages,
 )
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import (
+    check as between,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Judged
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import network
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
+from ansible_collections.k8n.cluster.plugins.plugin_utils._report.model import build
 
 ABSENT = {"state": "absent"}
 CALICO = {
@@ -105,3 +111,20 @@ def test_hostvars_are_read_once_per_host_and_in_a_batch_only_for_the_hosts_of_th
     batch, read
 ):
     assert compare({"w": {"network": {}}}, batch=batch)["read"] == read
+
+
+def reported(endpoint, ran):
+    """Return the severities in the report of a host whose own check has warned of the endpoint."""
+    found = {"cp": {"api_endpoint": endpoint, "kubeadm": {"ran": ran}}}
+    own = Judged([warn("api_endpoint_unreachable", "Of the host.", "Fix it.")]).as_result()
+    report = build({"cp": own}, {}, between=[between.check(found, {}, 1, control_plane=["cp"])])
+    return [row.severity for row in report.rows if row.problem["id"] == "api_endpoint_unreachable"]
+
+
+def test_an_unreachable_load_balancer_is_reported_once():
+    assert reported({"state": "absent"}, False) == ["block"]
+
+
+def test_a_virtual_ip_that_responds_blocks_only_a_new_cluster():
+    endpoint = {"state": "refused", "virtual": True}
+    assert [reported(endpoint, ran) for ran in (False, True)] == [["block"], ["warn"]]

@@ -69,7 +69,7 @@ def test_expired_certificates_block_and_expiring_ones_warn(cluster):
         {"path": "/etc/kubernetes/admin.conf", "not_after": int(NOW) - DAY},
         {"path": "/etc/kubernetes/scheduler.conf", "not_after": int(NOW) + 29 * DAY},
         {"path": "/etc/ssl/etcd/ssl/member-n1.pem", "not_after": int(NOW) + 29 * DAY},
-        {"path": "/etc/kubernetes/ssl/ca.crt", "not_after": int(NOW) + 31 * DAY},
+        {"path": "/etc/kubernetes/ssl/ca.crt", "not_after": int(NOW) + 121 * DAY},
     ]
     cluster.found["n2"]["certificates"] = {"count": 0, "first": [], "unreadable": []}
     cluster.found["n3"]["certificates"]["unreadable"] = ["/x.pem"]
@@ -84,11 +84,11 @@ def test_expired_certificates_block_and_expiring_ones_warn(cluster):
         ),
         (
             "warn",
-            "Certificates expire within 30 days: /etc/kubernetes/scheduler.conf on 2027-02-13.",
+            "Certificates expire within 120 days: /etc/kubernetes/scheduler.conf on 2027-02-13.",
         ),
         (
             "warn",
-            "Certificates expire within 30 days: /etc/ssl/etcd/ssl/member-n1.pem on 2027-02-13.",
+            "Certificates expire within 120 days: /etc/ssl/etcd/ssl/member-n1.pem on 2027-02-13.",
         ),
     ]
     assert found[3:] == [
@@ -222,7 +222,11 @@ def test_healthy_cluster_passes_every_check(cluster):
     of_cluster = {each.id for judge in JUDGES for each in judge.CLUSTER_CHECKS}
     assert set(all_of_it.passed) == {*of_cluster, "system_object_missing"}
     for judged in (*hosts.values(), all_of_it):
-        assert judged.problems == judged.unknown == judged.skipped == []
+        assert judged.problems == judged.unknown == []
+        assert {each.id for each in judged.skipped} <= {
+            "api_address_down",
+            "hardening_not_in_effect",
+        }
         assert len(set(judged.passed)) == len(judged.passed)
 
 

@@ -212,7 +212,9 @@ def test_node_named_unlike_its_host_is_matched_by_address_or_kube_override_hostn
 
 
 def test_node_outside_the_inventory_warns(cluster):
-    kubernetes(cluster)["nodes"].append({**node("n3"), "name": "n9", "addresses": ["10.0.0.9"]})
+    kubernetes(cluster)["nodes"].append(
+        {**node("n3"), "name": "n9", "addresses": ["10.0.0.9"], "ready": "Unknown"}
+    )
 
     assert judged(cluster) == [
         (
@@ -221,7 +223,8 @@ def test_node_outside_the_inventory_warns(cluster):
                 "node_foreign",
                 "The cluster has nodes that are not in the inventory: n9.",
                 Fix(
-                    "Add them to the inventory, or delete them from the cluster.",
+                    "If a colleague has changed the cluster, this clone is out of date: run git pull. Otherwise add "
+                    "the nodes to the inventory.",
                     [on_control_plane("kubectl delete node n9", purpose="If they no longer exist")],
                 ),
             ),

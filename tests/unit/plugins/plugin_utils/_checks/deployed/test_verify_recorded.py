@@ -80,7 +80,8 @@ def broken(name: str) -> dict[str, Any]:
 
 def test_healthy_cluster_has_no_findings() -> None:
     for place, said in judged(recorded()["whole"]).items():
-        assert said.problems == said.skipped == [], place
+        assert said.problems == [], place
+        assert {each.id for each in said.skipped} <= {"api_address_down", "hardening_not_in_effect"}
         # The recording has no data for these checks.
         assert {each.id for each in said.unknown} <= {
             "referenced_file_missing",

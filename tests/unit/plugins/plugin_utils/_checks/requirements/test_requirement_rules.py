@@ -69,6 +69,7 @@ VIP = (
     "kube_vip_enabled: true, kube_vip_controlplane_enabled: true, kube_vip_arp_enabled: true, "
     f"kube_vip_address: 192.0.2.9, {BALANCER}"
 )
+SEVERAL = "groups: {kube_control_plane: [a, b, c]}"
 CILIUM = "kube_network_plugin: cilium, kube_owner: root"
 PROXY = "https_proxy: 'http://proxy.example.com'"
 FLANNEL = "kube_network_plugin: flannel"
@@ -120,8 +121,8 @@ FAULTS = {
     ("api_endpoint_misconfigured", "warn"): [
         f"{PROXY}, ip: 192.0.2.2, no_proxy: localhost",
         f"{VIP}, kube_vip_enabled: false",
-        f"{VIP}, loadbalancer_apiserver: null",
     ],
+    ("api_address_missing", "warn"): [SEVERAL],
     ("dns_misconfigured", "block"): [
         "dns_mode: manual",
         "container_manager: docker, resolvconf_mode: docker_dns, docker_dns_search_domains: [x, y], "
@@ -206,6 +207,8 @@ FAULTS = {
 }
 ROWS = [(text, expected) for expected, texts in FAULTS.items() for text in texts]
 VALID = [
+    f"{SEVERAL}, {VIP}, loadbalancer_apiserver: null",
+    f"{SEVERAL}, {BALANCER}",
     "supplementary_addresses_in_ssl_keys: 192.0.2.1",
     f"{LOCAL}, {CILIUM}, loadbalancer_apiserver_port: 8443, kube_apiserver_global_endpoint: 'https://192.0.2.2:6443'",
     f"kube_network_plugin: kube-ovn, {IPV6}, kube_network_node_prefix_ipv6: 120",

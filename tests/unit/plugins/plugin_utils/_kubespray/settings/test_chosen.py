@@ -282,6 +282,15 @@ def test_secret_is_reported_as_not_compared_if_the_hash_key_is_missing_or_differ
     assert "changed" in review(stored(given()), given(kube_admin_password="a"), key)[0]
 
 
+def test_an_unchanged_line_of_kubesprays_sample_needs_no_key(given, tmp_path):
+    lookup = "{{ lookup('password', 'admin.creds') }}"
+    (sample := tmp_path / "kubespray/inventory/sample" / GROUP).parent.mkdir(parents=True)
+    sample.write_text(yaml.safe_dump({"kube_admin_password": lookup}))
+    for value, uncompared in ((lookup, []), ("mine", ["kube_admin_password"])):
+        before = stored(given(kube_admin_password=value))
+        assert since(before, given(kube_admin_password=value), None).uncompared() == uncompared
+
+
 def test_settings_file_in_format_1_is_migrated_without_inventing_or_losing_a_change(given):
     same = {"kube_admin_password": "a", "registries": ["r"]}
     old = json.dumps({"version": 1, "hosts": given(kubelet_max_pods=200, **same).digests})
