@@ -109,3 +109,18 @@ def test_node_summary_is_printed_before_the_recap_with_the_default_callback(tmp_
     screen, _log = run(tmp_path, callback="default")
     assert f"\n{SUMMARY}" in screen
     assert screen.index("\nNODES") < screen.index("PLAY RECAP")
+
+
+@pytest.mark.parametrize(("outcome", "is_advised"), [("refused", False), ("unhealthy", True)])
+def test_no_retry_is_advised_after_a_refused_plan(tmp_path: Path, outcome, is_advised) -> None:
+    """The module is a mock of the plan's result."""
+    (tmp_path / "library").mkdir()
+    (tmp_path / "home").mkdir()
+    result = f'{{"failed": true, "msg": "No.", "outcome": "{outcome}"}}'
+    (tmp_path / "library/plan").write_text(f"#!/bin/sh\necho '{result}'\n")
+    (tmp_path / "site.yml").write_text("- {hosts: localhost, gather_facts: false, tasks: [plan: ]}")
+    done = isolated_ansible.ansible(
+        tmp_path, "playbook", "site.yml", ANSIBLE_STDOUT_CALLBACK="k8n.cluster.progress"
+    )
+    assert "FAILED after" in done.stdout
+    assert ("To retry" in done.stdout) is is_advised

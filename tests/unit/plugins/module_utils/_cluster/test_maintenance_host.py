@@ -79,3 +79,27 @@ def test_uncordon_is_retried_until_kubectl_confirms_it(monkeypatch):
     ]
     assert node_drain.uncordon(lambda _argv: answers.pop(0), "n") is False
     assert not answers
+
+
+APT = "Reading package lists...\nInst libc6 [2.41-1] (2.41-2 Debian)\nInst containerd.io [1] (2)\nConf libc6 (2.41-2)\n"
+DNF = "\nkernel.x86_64    5.14.0-2.el9    baseos\nglibc.i686  2.34-1.el9  baseos\nObsoleting Packages\n"
+
+
+@pytest.mark.parametrize(
+    ("manager", "status", "printed", "expected"),
+    [
+        ("apt", 0, APT, ["libc6"]),
+        ("apt", 100, "", None),
+        ("dnf", 100, DNF, ["glibc", "kernel"]),
+        ("dnf", 0, "", []),
+        ("dnf", 1, "", None),
+        ("zypper", 0, "", None),
+    ],
+)
+def test_pending_packages_omit_the_runtime_and_are_unknown_if_the_query_fails(
+    monkeypatch, manager, status, printed, expected
+):
+    monkeypatch.setattr(
+        maintenance, "run_read_only", lambda *_given: {"rc": status, "stdout": printed}
+    )
+    assert maintenance.pending_packages(manager) == expected

@@ -233,3 +233,11 @@ def test_zone_of_a_host_is_its_k8n_zone_variable_or_else_its_subnet(
 ) -> None:
     assert _quorum.address_of(variables) == address
     assert _quorum.zone_of(variables) == zone
+
+
+@pytest.mark.parametrize(
+    ("other", "end"), [("z1", ""), ("z2", " The loss of the zone z1 stops etcd.")]
+)
+def test_summary_does_not_mention_the_loss_of_the_only_zone(other, end) -> None:
+    quorum = Quorum(("a", "b", "c"), {"a": "z1", "b": "z1", "c": "z1", "worker": other})
+    assert _quorum_check.summary(quorum, None).endswith(f"survives the loss of 1.{end}")

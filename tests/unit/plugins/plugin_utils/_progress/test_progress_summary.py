@@ -157,3 +157,11 @@ def test_host_output_is_quoted_in_the_summary_so_it_cannot_imitate_a_suggested_c
         "a", "Task", "", ("To fix it, run on the control node:", "  rm -r prod")
     )
     assert "\n  >   rm -r prod\n" in failed_screen(failure.cause("FAILED", posing))
+
+
+def test_the_control_node_is_not_counted_as_a_host() -> None:
+    state, count = ran()
+    state.host_started("localhost", "c")
+    state.host_ended("localhost", "c")
+    assert "localhost" in state.hosts
+    assert "3 tasks on 3 hosts" in closing(state, count, LOG, [])[0][0]

@@ -125,3 +125,14 @@ def test_fixes_are_in_the_order_to_apply_them_not_by_severity() -> None:
     assert {each.problem["fix"]: each.fix for each in found} == {
         text: number for number, text in enumerate(wanted, 1)
     }
+
+
+def test_an_address_with_a_prefix_length_is_not_replaced_by_a_placeholder() -> None:
+    addresses = {"n1": "10.0.0.1", "n2": "10.0.0.2"}
+    probes = {name: probed(warn("x", f"eth0 ({own}/24)", "")) for name, own in addresses.items()}
+    known = {name: model.Known(address=own) for name, own in addresses.items()}
+    found, _fixes = findings(model.build(probes, {}, known=known))
+    assert {each.problem["message"] for each in found} == {
+        "eth0 (10.0.0.1/24)",
+        "eth0 (10.0.0.2/24)",
+    }
