@@ -270,8 +270,11 @@ def described(say, kubernetes="", upgraded="", has_mixed_hosts=False):
     # An older Kubernetes version needs the mirror settings: its files are in a separate directory, which only the
     # mirror's URL can select. Otherwise keep Kubespray's default, and use the mock public servers.
     mirror = [] if kubernetes else ["containerd_registries_mirrors"]
+    later = "kube_vip_enabled: true" if supplied.has("kube-vip/kube-vip") else ""
     place = replace(
-        _place.make(say, defaults=[*NOT_FORCED, *available, *mirror], kubernetes=upgraded),
+        _place.make(
+            say, settings=later, defaults=[*NOT_FORCED, *available, *mirror], kubernetes=upgraded
+        ),
         is_public=not kubernetes,
     )
     overrides = yaml.safe_load(place.settings["z-hosts.yml"])

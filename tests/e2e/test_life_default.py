@@ -34,6 +34,7 @@ STAGES = [
     Stage(protections.site_with_a_bad_secret),
     Stage(protections.every_entry_point),
     Stage(control_plane.replace_member, branch=True),
+    Stage(control_plane.api_address_added_later, branch=True),
     Stage(settings.manual_edits, branch=True),
     Stage(settings.kubelet_setting_in_waves),
     Stage(control_plane.failed_join),

@@ -2,14 +2,16 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The spare host joins the control plane and etcd of the default cluster."""
+"""The control plane and etcd of the default cluster get the spare host, or a shared address."""
 
 from __future__ import annotations
 
 import shlex
 
+import _supplied
+import pytest
 from _cluster import APPLY, KUBESPRAY, assert_etcd_healthy, well
-from _default import ADDRESSES, FIRST, OFFLINE, SECOND, SPARE, THIRD
+from _default import ADDRESSES, FIRST, HOME, OFFLINE, SECOND, SPARE, THIRD
 from _drill import resume_command, steps
 from _fixes import printed
 from _kubernetes import items, settles
@@ -85,3 +87,17 @@ def failed_join(cluster):
     assert settles(lambda: assert_etcd_healthy(cluster, [*cluster.hosts]) is None)
     nodes = items(cluster, "nodes -l node-role.kubernetes.io/control-plane")
     assert {each["metadata"]["name"] for each in nodes} == {FIRST, SPARE}
+
+
+def api_address_added_later(cluster):
+    if not _supplied.read().has("kube-vip/kube-vip"):
+        pytest.skip(f"{_supplied.VARIABLE} supplies no kube-vip/kube-vip.")
+    address, kubeconfig = "10.107.70.100", f"{HOME}/prod/artifacts/admin.conf"
+    init = f"ansible-playbook k8n.cluster.init -e k8n_dir=. -e k8n_api_address={address}"
+    well(cluster.paste(f"{init} {OFFLINE}"))
+    assert len(steps(cluster)) == 1
+    well(cluster.run(*APPLY))
+    assert cluster.said(FIRST, f"ip address show to {address}")
+    cluster.said(FIRST, f"grep 'server: https://{address}:6443' {kubeconfig}")
+    cluster.said(FIRST, f"/usr/local/bin/kubectl --kubeconfig {kubeconfig} get nodes")
+    cluster.said(SECOND, "grep 'server: https://localhost:' /etc/kubernetes/kubelet.conf")

@@ -125,7 +125,8 @@ def availability(options: Options, cluster: Cluster, expected: bool) -> Iterator
     taken = newest and store.taken(newest)
     if good and good.sha256 and not (taken and taken.timestamp() >= good.taken):
         why = "The last snapshot is not stored on this control node."
-        yield from (Unknown(each, why) for each in (_SINGLE, _STALE))
+        unknown = (_STALE,) if options.is_uploading else (_SINGLE, _STALE)
+        yield from (Unknown(each, why) for each in unknown)
         return
     if newest is None or store.kind(newest) == store.WITHOUT_KEYS:
         message = f"There is no complete snapshot in {directory}. Without one, a lost control plane loses its keys."

@@ -105,11 +105,15 @@ def back_up(cluster):
     )
 
 
-def assert_production(cluster):
-    found = status(cluster)
-    assert found["api_address"]["holders"] == ([holder(cluster)] if cluster.has_kube_vip else [])
+def assert_knows_the_last_upload(cluster):
     digest = subprocess.check_output(["sha256sum", max(cluster.offsite.iterdir())], text=True)
-    assert found["last_snapshot"]["sha256"] == digest.split()[0]
+    assert status(cluster)["last_snapshot"]["sha256"] == digest.split()[0]
+
+
+def assert_production(cluster):
+    assert_knows_the_last_upload(cluster)
+    holders = status(cluster)["api_address"]["holders"]
+    assert holders == ([holder(cluster)] if cluster.has_kube_vip else [])
     assert admin_conf_works(cluster)
     if cluster.has_kube_vip:
         assert "server: https://localhost:" in cluster.said(

@@ -12,7 +12,7 @@ from _cluster import ROOT, well
 from _kubernetes import items, settles
 from _production import WORKER, documented
 
-from .cluster import as_client
+from .cluster import as_client, assert_knows_the_last_upload
 
 GIT = "git -c user.name=test -c user.email=test@example.org"
 
@@ -94,7 +94,5 @@ def pull_requests(cluster):
     well(shell("git reset -q --hard origin/main && prod/cluster.sh daily"))
     assert len([*cluster.offsite.iterdir()]) == uploads + 1
     # The first directory learns of that snapshot from the hosts.
-    assert "snapshot_" not in well(
-        cluster.paste("ansible-playbook k8n.cluster.verify -b -e k8n_verify_workload=false")
-    )
+    assert_knows_the_last_upload(cluster)
     well(cluster.paste("ansible-playbook k8n.cluster.snapshot -b"))

@@ -109,6 +109,14 @@ def test_a_clone_without_snapshots_knows_the_last_one_from_the_hosts(cluster, tm
     assert "is 27.0 hours old; k8n_snapshot_max_age_hours is 26." in problem["message"]
 
 
+def test_an_uploaded_snapshot_of_another_clone_is_not_the_only_copy(cluster, tmp_path):
+    recorded(cluster, 1)
+    uploading = options(tmp_path, k8n_snapshot_upload="cp {file} /x")
+    assert [*backup.availability(uploading, cluster, True)] == [
+        Unknown("snapshot_cannot_rebuild", "The last snapshot is not stored on this control node.")
+    ]
+
+
 def test_a_local_file_does_not_hide_a_failing_upload(cluster, tmp_path):
     (tmp_path / "2027-01-15T07-00-00Z.tar.gz.age").touch()
     assert [*backup.evaluate(options(tmp_path, k8n_snapshot_dir="."), cluster, True)] == []
