@@ -30,8 +30,9 @@ minor_changes:
   - preflight - warns if several API servers have no shared address.
   - maintain - the plan lists the pending packages.
 bugfixes:
-  - preflight - blocks if kubelet-csr-approver cannot resolve a node's name, or if a new cluster's kube-vip address is in
-    use. It no longer asks for ``loadbalancer_apiserver`` beside kube-vip, or reports one unreachable load balancer twice.
+  - preflight - blocks if kubelet-csr-approver cannot resolve a node's name, or if a new cluster's kube-vip address is
+    in use. It no longer asks for ``loadbalancer_apiserver`` beside kube-vip, or reports one unreachable load balancer
+    twice.
   - A clone that lacks a colleague's node is told to pull, not to delete the node.
   - plan - the lines of Kubespray's sample are not listed under "Secrets not compared".
   - The summary of a run does not count localhost as a host, or advise repeating a refused plan.
