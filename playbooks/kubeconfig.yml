@@ -1,4 +1,7 @@
 ---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Issues or revokes a personal kubeconfig. The private key is created on the control node, and reaches no host.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.__internal.reach
 

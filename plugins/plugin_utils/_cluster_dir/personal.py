@@ -13,10 +13,6 @@ import re
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
-
 from .._text.outside import show, word
 from .._text.words import did_you_mean, some
 
@@ -57,6 +53,11 @@ class Wanted(NamedTuple):
 
 def new_key(name: str) -> tuple[bytes, str]:
     """Return a private key and its certificate signing request, as PEM. The request names no group."""
+    # Imported here: ansible-core requires cryptography, but ansible-test imports this file without it.
+    from cryptography import x509
+    from cryptography.hazmat.primitives import hashes, serialization
+    from cryptography.hazmat.primitives.asymmetric import ec
+
     key = ec.generate_private_key(ec.SECP256R1())
     subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, name)])
     request = (

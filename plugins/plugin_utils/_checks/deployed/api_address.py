@@ -69,7 +69,7 @@ def _findings(cluster: Cluster) -> Iterator[Finding]:
         yield block(
             _ID,
             f"The API does not respond at {address}, which {listed(held) or 'no probed host'} holds, from "
-            f"{listed(errors)}: {next(iter(errors.values()))}",
+            f"{listed(errors)}: {max(errors.values())}",
             "Correct the error in kube-vip's log. Check that no other machine has the address, and that the network "
             "lets a host announce an additional address.",
             [container_log("kube-vip", (held or [*errors])[0])],
