@@ -154,8 +154,7 @@
           delegate_to: "{{ item }}"
           delegate_facts: true
           when: __k8n_stored.is_good is true
-          # The snapshot is stored, and verify warns if no host has the record.
-          ignore_errors: true
+          ignore_errors: true  # noqa: ignore-errors # the snapshot is stored, and verify warns without a record
           ignore_unreachable: true
       always:
         - name: Delete the temporary files from the host

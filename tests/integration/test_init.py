@@ -107,10 +107,9 @@ def test_ansible_reads_the_generated_inventory_and_config(made: tuple[Path, Ran]
         cwd=Path("/"), env={**PLAIN, "ANSIBLE_CONFIG": str(directory / "ansible.cfg")},
     )  # fmt: skip
     assert f'"value": "{directory}/.k8n/facts"' in dump.output
-    known_hosts = f"""-o 'UserKnownHostsFile=\\"{directory}/known_hosts\\"' -o GlobalKnownHostsFile=/dev/null"""
     for setting in (
         '"value": "-o ControlMaster=auto -o ControlPersist=30m -o ServerAliveInterval=15 -o ServerAliveCountMax=4 '
-        "-o StrictHostKeyChecking=yes " + known_hosts,
+        "-o StrictHostKeyChecking=yes -o UserKnownHostsFile=known_hosts -o GlobalKnownHostsFile=/dev/null",
         '"value": [\n            "k8n.cluster.compiled_templates",\n            "k8n.cluster.loaded_filters",\n'
         '            "k8n.cluster.cleaned_facts",\n            "k8n.cluster.grouped_forks",\n'
         '            "k8n.cluster.compiled_modules"\n        ]',
@@ -118,6 +117,11 @@ def test_ansible_reads_the_generated_inventory_and_config(made: tuple[Path, Ran]
         f'"value": [\n            "{directory}/cluster.k8n.yml"',
     ):  # fmt: skip
         assert setting in dump.output, (setting, dump.output)
+    host = run(
+        "ansible-inventory", "--host", "node-10-91-1-2",
+        cwd=Path("/"), env={**PLAIN, "ANSIBLE_CONFIG": str(directory / "ansible.cfg")},
+    )  # fmt: skip
+    assert f"""-o 'UserKnownHostsFile=\\"{directory}/known_hosts\\"' """ in host.output
 
 
 def test_generated_ansible_cfg_has_a_longer_poll_interval_with_many_forks(
@@ -132,7 +136,7 @@ def test_generated_ansible_cfg_has_a_longer_poll_interval_with_many_forks(
     )
     assert ran.code == 0, ran.output
     text = (tmp_path / "ansible.cfg").read_text()
-    assert "\nforks = 20\n" in text, "20 forks need two cores and 4 GiB"
+    assert "\nforks = 20\n" in text
     assert "\ninternal_poll_interval = 0.02\n" in text
 
 

@@ -288,11 +288,14 @@ def test_healthy_cluster_has_no_findings(whole: Members, cluster: Path) -> None:
     off = "k8n_verify_workload is false."
     assert f"\nTraffic was not tested: {off}\n" in ran.output
     assert {
-        place: [name for name, why in checks.items() if why != off]
+        place: {name for name, why in checks.items() if why != off}
         for place, checks in said(cluster, "skipped").items()
     } == {
-        "(cluster)": ["system_object_missing", "snapshot_outdated"],
-        **{host: ["image_registry_silent", "host_changed"] for host in HOSTS},
+        "(cluster)": {"api_address_down", "system_object_missing", "snapshot_outdated"},
+        **{
+            host: {"hardening_not_in_effect", "image_registry_silent", "host_changed"}
+            for host in HOSTS
+        },
     }
     # All other checks passed; the five control plane checks run only on ver1.
     passed = {place: len(checks) for place, checks in said(cluster, "passed").items()}

@@ -76,6 +76,11 @@ def without_localhost(cluster: Cluster, found: Found) -> None:
     del cluster.hosts["all"]["hosts"]["localhost"]
 
 
+@to_the_letter("set loadbalancer_apiserver to an external load balancer")
+def balanced(cluster: Cluster, found: Found) -> None:
+    cluster.variables["loadbalancer_apiserver"] = {"address": "192.0.2.100", "port": 6443}
+
+
 def even_members(folder: Path) -> Cluster:
     cluster = Cluster(folder, hosts(2))
     everything = cluster.hosts["all"]
@@ -173,6 +178,7 @@ SCENES: dict[str, Scene] = {
         (
             {
                 "localhost_in_inventory": without_localhost,
+                "api_address_missing": balanced,
                 "even_etcd": members,
                 "zone_loss": members,
             },
@@ -182,7 +188,12 @@ SCENES: dict[str, Scene] = {
         even_members, ({"even_etcd": waived, "host_in_no_group": in_a_group_of_its_own},)
     ),
     "one_zone_of_three": Scene(one_zone_of_three, ({"zone_loss": zones}, {"zone_loss": members})),
-    "of_a_list": Scene(of_a_list, ({"even_etcd": set_options}, {"even_etcd": allowed})),
+    "of_a_list": Scene(
+        of_a_list,
+        tuple(
+            {"even_etcd": cure, "api_address_missing": balanced} for cure in (set_options, allowed)
+        ),
+    ),
     "another_than_runs": Scene(
         another_than_runs,
         ({"cluster_member_moved": as_it_was, "cluster_setting_changed": assignment},),
