@@ -224,3 +224,9 @@ def restore_on_a_new_control_node(cluster):
         kubectl(cluster, "get secret precious -o go-template='{{.data.word | base64decode}}'")
         == WORD
     )
+    assert_fetched_kubeconfig_works(cluster)
+
+
+def assert_fetched_kubeconfig_works(cluster):
+    well(cluster.paste("ansible-playbook k8n.cluster.verify -b -e k8n_fetch_kubeconfig=true"))
+    assert admin_conf_works(cluster)
