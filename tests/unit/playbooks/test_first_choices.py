@@ -39,6 +39,7 @@ def test_choices_apply_to_the_first_run_and_a_retry_keeps_them(tmp_path):
     assert "<nftables 192.0.2.53>" in first, first
     files = sorted(tmp_path.glob("group_vars/all/*"))
     assert [yaml.safe_load(each.read_text()) for each in files] == [
+        {"kube_encrypt_secret_data": True},
         {"kube_proxy_mode": "nftables"},
         {"upstream_dns_servers": ["192.0.2.53"]},
     ]
