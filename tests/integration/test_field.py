@@ -121,7 +121,7 @@ all:
     )  # fmt: skip
 
     assert (
-        "etcd: 2 members, majority 2, survives no loss. The loss of the zone 192.0.2.0/24 stops etcd.\n"
+        "etcd: 2 members, majority 2, survives no loss.\n"
         "kubeadm runs an etcd member on each host of kube_control_plane (etcd_deployment_type: kubeadm). The etcd "
         "group (node1, node2, node3) is ignored; list the same hosts in it, or leave it empty.\n"
     ) in ran.output

@@ -204,7 +204,9 @@ def cluster(state: Path, tmp_path: Path) -> Path:
     (tmp_path / "kept").mkdir()
     with tarfile.open(tmp_path / "kept" / "2026-01-01T00-00-00Z.tar.gz", "w:gz") as tar:
         tar.add(tmp_path / "ansible.cfg", "snapshot.db")
-    (tmp_path / "group_vars" / "all" / "backup.yml").write_text("k8n_snapshot_dir: kept\n")
+    (tmp_path / "group_vars" / "all" / "backup.yml").write_text(
+        "k8n_snapshot_dir: kept\nk8n_snapshot_max_age_hours: 0\n"
+    )
     tmp_path.chmod(0o700)
     return tmp_path
 

@@ -39,7 +39,9 @@ RELAXED = f"""\
 {THRESHOLDS}
 # The hosts are more than a machine with few cores has workers for. Their mirror answers everything with an empty file.
 # One of them has an API server, which makes it the whole control plane.
-k8n_checks: {{forks_low: 'off', mirror_file_wrong: 'off', mirror_image_missing: 'off', cluster_member_moved: 'off'}}
+# They form no cluster, so they have no shared API address.
+k8n_checks: {{forks_low: 'off', mirror_file_wrong: 'off', mirror_image_missing: 'off', cluster_member_moved: 'off',
+  api_address_missing: 'off'}}
 """
 
 PAGE = HERE / "README.md"

@@ -125,6 +125,7 @@ def test_preflight_applies_k8n_checks_per_host_and_the_first_hosts_values_cluste
         "boolean_as_text": "unknown",
         "setting_invalid": "unknown",
         "api_endpoint_misconfigured": "unknown",
+        "api_address_missing": "unknown",
         "dns_misconfigured": "unknown",
         "network_misconfigured": "unknown",
         "component_misconfigured": "unknown",
