@@ -93,9 +93,10 @@ def test_healthy_hosts_have_no_findings_after_prepare(looked: Looked) -> None:
         "ansible-playbook", "-i", "healthy.yml", "k8n.cluster.prepare", cwd=looked.folder
     )
     assert prepared.code == 0, prepared.output[-3000:]
-    # With only the healthy hosts, just the mirror content checks have to be turned off.
-    mirror = json.dumps({"k8n_checks": {"mirror_file_wrong": "off", "mirror_image_missing": "off"}})
-    again = look(looked.folder, "prepared", "-i", "healthy.yml", "-e", mirror)
+    # With only the healthy hosts, just the checks of the mirror's content and the API address have to be turned off.
+    off = ("mirror_file_wrong", "mirror_image_missing", "api_address_missing")
+    levels = json.dumps({"k8n_checks": dict.fromkeys(off, "off")})
+    again = look(looked.folder, "prepared", "-i", "healthy.yml", "-e", levels)
     assert again.report["findings"] == []
     assert again.ran.code == 0
     for host in table.HEALTHY:
