@@ -28,7 +28,7 @@
       k8n.cluster.__internal.users.user_access:
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
-      ignore_errors: true
+      ignore_errors: true  # the next task picks a host that answered, or shows all errors
       ignore_unreachable: true
       register: __k8n_users
 

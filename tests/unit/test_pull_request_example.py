@@ -45,7 +45,12 @@ def job(tmp_path):
     def run(line, fails=""):
         environment = {**os.environ, **identity, "FAILS": fails}
         return subprocess.run(
-            line, shell=True, cwd=prod.parent, env=environment, check=False
+            # The lines are shell commands, as in a CI job.
+            line,
+            shell=True,
+            cwd=prod.parent,
+            env=environment,
+            check=False,
         ).returncode
 
     push = "git init -q --bare ../origin && git remote add origin ../origin && git push -qu origin main"

@@ -33,5 +33,6 @@ def test_no_directory_is_created_in_an_empty_one_until_the_user_does(tmp_path):
     (tmp_path / "mnt").mkdir()
     with pytest.raises(StoreError, match="empty like the mount point") as error:
         shares.require_mounted(tmp_path / "mnt/prod", tmp_path / "cluster")
+    # Run the printed fix in a shell, as a user would paste it.
     subprocess.run(str(error.value).rpartition("instead: ")[2], shell=True, check=True)
     shares.require_mounted(tmp_path / "mnt/prod", tmp_path / "cluster")
