@@ -385,6 +385,7 @@ def test_apply_asks_for_passwords_only_once_and_its_steps_can_still_prompt(site)
     )
     become = {"ansible_become": True, "ansible_become_exe": sudo, "ansible_become_user": "nobody"}
     site.plan(
+        WAITS,
         {"pause": {"prompt": "Ready"}, "register": "ready"},
         {
             "raw": "echo {{ ready.user_input }} {{ token }} {{ ansible_password }} >> {{ log }}",
@@ -415,6 +416,9 @@ def test_apply_asks_for_passwords_only_once_and_its_steps_can_still_prompt(site)
     ):
         until(lambda prompt=prompt: shows(prompt + b" password"))
         os.write(master, answer + b"\r")
+    # Only the live line names a task while it runs.
+    until(lambda: shows(b"Long task") and b"\x1b[K" in screen.partition(b"STEP 1")[2])
+    (site.root / "log.go").touch()
     until(lambda: shows(b"Ready:") and not termios.tcgetattr(master)[3] & termios.ICANON)
     files = [each.read_bytes() for each in (site.root / "home").rglob("*") if each.is_file()]
     assert not any(b"hush-" in each for each in (*processes_in(site.directory), *files))
@@ -425,7 +429,6 @@ def test_apply_asks_for_passwords_only_once_and_its_steps_can_still_prompt(site)
     assert process.returncode == 0
     assert site.log() == ["[hush-sudo ]", "yes decrypted hush-ssh"]
     assert b"hush-" not in screen
-    assert b"\x1b[K" in screen.partition(b"STEP 1")[2].partition(b"Ready:")[0], "no live line"
     assert termios.tcgetattr(master)[3] & termios.ECHO
     os.close(master)
     os.close(terminal)
