@@ -35,6 +35,15 @@
          if _k8n_core | intersect(ansible_play_hosts) else [] }}
     _k8n_others: "{{ (_k8n_core + _k8n_witnesses) | reject('in', ansible_play_hosts) | list }}"
   tasks:
+    # The callback compiled_modules fills it; see module_utils/_bytecode.py.
+    - name: Create the directory for the bytecode of modules
+      ansible.builtin.file:
+        path: /run/k8n-bytecode
+        state: directory
+        mode: "0700"
+      changed_when: false
+      failed_when: false
+
     - name: Inspect the hosts of this run
       ansible.builtin.import_tasks: __internal/tasks/installed.yml
       vars:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Refuse a Python that is too old for the control node code.
+"""Refuse a Python that is too old for the control node code, and have the bytecode of that code cached.
 
 Ansible imports a playbook's action plugins while it parses the playbook, so a task would check too late. Python runs
 this file before any other file of the package.
@@ -15,6 +15,8 @@ from __future__ import annotations
 
 import sys
 
+from ._files import bytecode
+
 _OLDEST = (3, 10)
 
 if sys.version_info < _OLDEST:
@@ -23,3 +25,5 @@ if sys.version_info < _OLDEST:
     from ._kubespray.installation import old_python
 
     raise AnsibleError(str(old_python.refusal(_OLDEST[1])))
+
+bytecode.enable()

@@ -52,6 +52,20 @@ def plays(ran: Ran) -> dict[str, int]:
     return {play: round(seconds) for play, seconds in found.items()}
 
 
+def split(ran: Ran) -> dict[str, int]:
+    """Return the seconds of Kubespray's changing, unchanged and skipped tasks, and of all the rest, which is ours."""
+    found = dict.fromkeys(("changing", "unchanged", "skipped"), 0.0)
+    tasks = [[*results] for _key, results in itertools.groupby(ran.results, lambda each: (each.place, each.task))]
+    for before, results in itertools.pairwise(tasks):
+        if not results[0].ours:
+            is_skipped = all(each.state == "not_run" for each in results)
+            is_changed = any(each.changed for each in results)
+            kind = "changing" if is_changed else "skipped" if is_skipped else "unchanged"
+            found[kind] += results[-1].at - before[-1].at
+    found["ours"] = ran.seconds - sum(found.values())
+    return {kind: round(seconds) for kind, seconds in found.items()}
+
+
 def keep(name: str, what: str, ran: Ran, hosts: int, versions: Mapping[str, str]) -> None:
     """Save the measurements of one run. `name` identifies the test, and `what` the run within it."""
     RESULTS.mkdir(parents=True, exist_ok=True)

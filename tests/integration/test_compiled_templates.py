@@ -36,7 +36,6 @@ SITE = """\
 WITNESS = """\
 import os
 
-from ansible import constants as C
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import compiled_code
 
@@ -45,7 +44,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_NAME = "witness"
 
     def v2_playbook_on_stats(self, stats):
-        left = [name[9:-6] for name in os.listdir(C.DEFAULT_LOCAL_TMP) if name.startswith("__jinja2_")]
+        left = [name[9:-6] for name in os.listdir(compiled_code._files().directory)]
         missing = [key for key in left if key not in compiled_code._codes]
         self._display.display(f"LEFT {len(left)} MISSING {len(missing)}")
 """

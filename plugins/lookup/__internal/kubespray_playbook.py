@@ -30,6 +30,7 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible.release import __version__ as core_version
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, needs
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import compiled_templates, switches
 
 
 class LookupModule(LookupBase):
@@ -48,4 +49,7 @@ class LookupModule(LookupBase):
                 raise AnsibleLookupError(
                     f"Kubespray {kubespray.version} in {kubespray.path} has no playbook '{term}'."
                 )
+        # Ansible loads Kubespray's roles next, and its callbacks only afterwards.
+        if switches.will_run("compiled_templates"):
+            compiled_templates.enable()
         return [f"{collection.COLLECTION}.{term}" for term in terms]

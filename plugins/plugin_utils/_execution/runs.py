@@ -29,6 +29,7 @@ from .._inventory import deployed
 from .._lifecycle import model, run
 from .._lifecycle.context import Runners
 from .._lifecycle.playbooks import SNAPSHOT
+from .._patches import shared as caches
 from .._progress import ending, journal
 from .._progress.command import INHERITED, STEP, TYPED
 from .._text.lines import clip
@@ -110,6 +111,7 @@ def caller(
         STEP: "1",
         INHERITED: fix_options.of_run(),
         **holder.shared(),
+        **caches.environment(),
         **(fact_cache(directory) if cache_facts else {}),
     }
     return lambda arguments: parent.run([*command, *arguments], arguments[0], environment)

@@ -8,8 +8,7 @@
 """A cache of compiled templates that all processes of a run share.
 
 Ansible evaluates each task in a new process per host, so compiled code is normally lost. Here, the first process that
-compiles a template saves the code in the run's temporary directory. Ansible makes that directory private to the user,
-and removes it at the end unless the run is killed.
+compiles a template saves the code in a temporary directory, which child runs use too.
 """
 
 from __future__ import annotations
@@ -22,10 +21,11 @@ from functools import lru_cache
 from types import CodeType
 from typing import Any
 
-from ansible import constants as C
 from ansible.plugins.loader import filter_loader, test_loader
 from jinja2 import Environment, FileSystemBytecodeCache
 from jinja2.bccache import Bucket
+
+from . import shared
 
 # The environment options that affect the compiled code, in addition to the environment's class.
 _OPTIONS = (
@@ -40,18 +40,23 @@ _FILE = re.compile(r"__jinja2_([0-9a-f]{64})\.cache")
 
 # The in-memory cache, which forked workers inherit.
 _codes: dict[str, CodeType] = {}
-# The modification time of Ansible's temporary directory when take_in() last scanned it for compiled templates.
+# The modification time of the directory when take_in() last scanned it for compiled templates.
 _seen = 0
+
+
+def _files() -> FileSystemBytecodeCache:
+    return FileSystemBytecodeCache(str(shared.directory("k8n-templates")))
 
 
 def take_in() -> None:
     """Load the code that other processes have compiled, so that workers forked from now on inherit it."""
     global _seen
     with suppress(OSError):
-        changed = os.stat(C.DEFAULT_LOCAL_TMP).st_mtime_ns
+        directory = _files().directory
+        changed = os.stat(directory).st_mtime_ns
         if changed != _seen:
             environment = Environment()
-            for name in os.listdir(C.DEFAULT_LOCAL_TMP):
+            for name in os.listdir(directory):
                 if match := _FILE.fullmatch(name):
                     kept(environment, match[1])
             _seen = changed
@@ -64,7 +69,7 @@ def kept(environment: Environment, key: str) -> CodeType | None:
         # Ignore every error in reading the cache file; the caller then compiles the template itself. If an exception
         # escaped, Ansible would conclude that the string is not a template.
         with suppress(Exception):
-            FileSystemBytecodeCache(C.DEFAULT_LOCAL_TMP).load_bytecode(bucket)
+            _files().load_bytecode(bucket)
         if bucket.code is not None:
             _codes[key] = bucket.code
     return _codes.get(key)
@@ -74,7 +79,7 @@ def keep(environment: Environment, key: str, code: CodeType) -> None:
     bucket = Bucket(environment, key, key)
     bucket.code = _codes[key] = code
     with suppress(Exception):
-        FileSystemBytecodeCache(C.DEFAULT_LOCAL_TMP).dump_bytecode(bucket)
+        _files().dump_bytecode(bucket)
 
 
 def key_of(environment: Environment, source: str, *more: Any) -> str:

@@ -173,6 +173,8 @@ def run(folder: Path, speed_ups: Sequence[str], arguments: Sequence[str]) -> tup
         "ANSIBLE_FORKS": "20",
         "ANSIBLE_INTERNAL_POLL_INTERVAL": "0.02",
         "ANSIBLE_DEPRECATION_WARNINGS": "false",
+        # The order of sets decides how much memory a forked worker copies.
+        "PYTHONHASHSEED": "0",
         "K8N_FACTS": str(folder / "facts.json"),
         "K8N_RESULTS": str(folder / "results"),
     }

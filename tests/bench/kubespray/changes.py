@@ -38,13 +38,14 @@ COLLECTION = "Collect the cluster state from the hosts"
 
 
 def timed(bench: Bench, *command: str) -> float:
-    """Run one of our commands over new connections. Print the seconds per play, and return the total."""
+    """Run one of our commands over new connections. Print the seconds by play and by kind, and return the total."""
     bench.disconnect()
     ran = bench.cluster.run(*command)
     well(ran)
     bench.disconnect()
     for play, seconds in _measured.plays(ran).items():
         print(f"{seconds:5} s  {play}", flush=True)
+    print(_measured.split(ran), flush=True)
     return ran.seconds
 
 
@@ -150,14 +151,14 @@ def assert_max_pods(cluster: LabCluster, count: int) -> None:
 # The operations to time, as (name, function, highest allowed ratio to the baseline). Each starts from the cluster that
 # the previous one leaves.
 OPERATIONS = (
-    ("first deployment", first_deployment, 0.65),
-    ("an unchanged cluster", unchanged, 0.15),
-    ("one control plane setting", control_plane_setting, 0.4),
+    ("first deployment", first_deployment, 0.5),
+    ("an unchanged cluster", unchanged, 0.05),
+    ("one control plane setting", control_plane_setting, 0.35),
     ("a failed control plane setting", partial(failed_setting, "control plane", AUDIT_POLICY), 1.2),
-    ("one kubelet setting", kubelet_setting, 0.9),
+    ("one kubelet setting", kubelet_setting, 0.6),
     ("a failed kubelet setting", partial(failed_setting, "kubelet", ONE_LOG_FILE), 1.2),
     ("planning", planning, 2),
-    ("one more worker", worker, 0.6),
+    ("one more worker", worker, 0.5),
 )
 
 

@@ -10,7 +10,6 @@ from dataclasses import asdict
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleError
-from ansible.plugins.loader import callback_loader
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import report
@@ -20,9 +19,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions.
     Evaluator,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions.flow import Reader
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation.release import (
-    OWN_COLLECTION,
-)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
     KubesprayVariables,
 )
@@ -30,6 +26,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
     cleaned_facts,
     compiled_templates,
     found_plugins,
+    switches,
 )
 
 
@@ -53,11 +50,11 @@ class ActionModule(ControllerAction):
             }
         variables = self._task.get_variable_manager()
         # Enable the caches of the speed-up callbacks, because every host renders the same few hundred templates.
-        if _is_on("compiled_templates"):
+        if switches.is_on("compiled_templates"):
             compiled_templates.enable()
-        if _is_on("loaded_filters"):
+        if switches.is_on("loaded_filters"):
             found_plugins.enable()
-        if _is_on("cleaned_facts"):
+        if switches.is_on("cleaned_facts"):
             cleaned_facts.enable(variables)
         # This task runs in a forked worker, so variables that the evaluation sets do not outlive the task.
         reader = Reader(variables, self._loader, variables._inventory)
@@ -90,13 +87,6 @@ class ActionModule(ControllerAction):
             "requests": findings.requests,
             "faults": asdict(met),
         }
-
-
-def _is_on(speed_up: str) -> bool:
-    """Return the `enabled` option of the callback named `speed_up`, even if this run has not loaded it."""
-    callback = callback_loader.get(f"{OWN_COLLECTION}.{speed_up}")
-    callback.set_options()
-    return bool(callback.get_option("enabled"))
 
 
 def _results(measured: dict[str, Any]) -> dict[str, list[dict[str, Any]]]:

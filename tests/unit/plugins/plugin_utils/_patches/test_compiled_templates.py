@@ -45,7 +45,7 @@ def kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """An empty cache directory for compiled templates."""
     monkeypatch.setattr(C, "DEFAULT_LOCAL_TMP", str(tmp_path))
     another_process(monkeypatch)
-    return tmp_path
+    return Path(compiled_code._files().directory)
 
 
 @pytest.fixture
