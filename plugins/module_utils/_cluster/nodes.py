@@ -35,7 +35,7 @@ def keep(node: Any) -> dict[str, Any]:
             "conditions": status.get("conditions") or [],
             "nodeInfo": {
                 key: info.get(key, "")
-                for key in ("kubeletVersion", "operatingSystem", "architecture")
+                for key in ("kubeletVersion", "operatingSystem", "architecture", "osImage")
             },
         },
     }
@@ -66,6 +66,7 @@ def _node(node: Any) -> dict[str, Any]:
         ],
         "taints": [f"{each['key']}:{each['effect']}" for each in taints],
         "version": status.get("nodeInfo", {}).get("kubeletVersion", ""),
+        "os_image": str(status.get("nodeInfo", {}).get("osImage", ""))[:_MAX_TEXT],
         "cordoned": bool(spec.get("unschedulable", False)),
         # Kubernetes records the time of the cordon in the unschedulable taint.
         "cordoned_since": next(

@@ -21,6 +21,8 @@ FACTS, DOWNLOAD = Tag.FACTS, Tag.DOWNLOAD
 # The roles of which only a part may be run, by a task-level tag. In these, each tag covers a whole component. In other
 # roles, tasks may depend on each other through files, which an analysis of variables cannot see.
 _DIVISIBLE = (Role.NODE, Role.CLUSTER_DNS)
+# The tags of slow tasks that the tag facts selects although few other tasks read their results.
+_SLOW_FACTS = (Tag.RESOLVCONF, Tag.VALIDATE_ENGINE)
 _DOWNLOADED = ("downloads.", "local_release_dir")
 # Facts that a run with --tags may leave unset. Each download sets download_force_cache and file_path_cached anew, and
 # etcd_secret_changed is true only if the same run has replaced certificates.
@@ -30,6 +32,11 @@ IMMUTABLE_OS_FACTS = frozenset(
     {"bin_dir", "is_fedora_coreos", "kubelet_flexvolumes_plugins_dir", "usr"}
 )
 CRIO_FACTS = frozenset({"crio_status_command"})
+# The facts that Kubespray replaces only to treat a rare distribution as a common one, and those for kubeadm's etcd.
+RARE_OS_FACTS = frozenset({"ansible_facts", "ansible_os_family", "ansible_distribution_major_version"})
+KUBEADM_ETCD_FACTS = frozenset(
+    {"etcd_cert_dir", "kube_etcd_cacert_file", "kube_etcd_cert_file", "kube_etcd_key_file"}
+)
 
 
 class Selection:
@@ -63,6 +70,30 @@ class Selection:
         if tags != {Tag.ENGINE} and any(word.startswith(_DOWNLOADED) for word in words | names):
             tags.add(DOWNLOAD)
         return wide._replace(tags=frozenset(tags | {FACTS} if needs_facts else tags))
+
+    def needless(self, tags: AbstractSet[str], unset: AbstractSet[str]) -> list[str]:
+        """Return the tags for --skip-tags that do not change the result of a run with `tags`.
+
+        `unset` are further facts that Kubespray does not set on these hosts.
+        """
+        running = [task for task in self._tasks if task.runs_with(tags)]
+        return [tag for tag in _SLOW_FACTS if self._is_needless(tag, running, tags - {FACTS}, unset)]
+
+    def _is_needless(self, tag: str, running: list[Task], wanted: AbstractSet[str], unset: AbstractSet[str]) -> bool:
+        """Return whether the tasks with `tag` run only for their facts, and no other task reads those."""
+        skipped = [task for task in running if task.has_tag(tag)]
+        kept = [task for task in running if not task.has_tag(tag)]
+        # A role that two plays have may lose its second run.
+        sources = {task.source for task in kept}
+        if not skipped or any(task.runs_with(wanted) and task.source not in sources for task in skipped):
+            return False
+        kept += [handler for task in kept for handler in self._roles.playbook.notified(task)]
+        setters = {name: task for task in skipped for name in (*task.facts, task.register) if name}
+        return not any(
+            _counts(name, setters[name], task)
+            for task in kept
+            for name in (self._roles.sources(task.words) & setters.keys()) - self._unset - unset
+        )
 
     def _selected(self, tags: AbstractSet[str]) -> set[int]:
         """Return the indexes of the tasks that the tags select, excluding tasks tagged `always`."""
@@ -130,13 +161,16 @@ class Selection:
                     ):
                         continue
                     for setter in setters[name]:
-                        # A one-word variable name such as "usr" also occurs in unrelated text, so it counts as a
-                        # dependency only within the same role.
-                        if not setter.runs_with(tags) and ("_" in name or setter.role == task.role):
+                        if not setter.runs_with(tags) and _counts(name, setter, task):
                             yield name, setter
             for name in task.facts:
                 earlier = [each for each in setters.get(name, ()) if not _repeats(task, each, name)]
                 setters[name] = [*earlier, task]
+
+
+def _counts(name: str, setter: Task, reader: Task) -> bool:
+    """A one-word variable name such as "usr" also occurs in unrelated text, so it counts only within the same role."""
+    return "_" in name or setter.role == reader.role
 
 
 def _repeats(task: Task, earlier: Task, name: str) -> bool:

@@ -35,6 +35,7 @@ class Node(NamedTuple):
     pod_ranges: Sequence[str] = ()
     in_flannel: bool = False
     pressure: Sequence[Pressure] = ()
+    os_image: str | None = None
 
 
 def parse_node(data: Mapping[str, Any]) -> Node:

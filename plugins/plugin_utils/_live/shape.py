@@ -21,7 +21,7 @@ class Maybe:
 
 
 class Added(Maybe):
-    """Like Maybe, but the dictionary key may also be absent, because results stored by release 0.1.0 lack it."""
+    """Like Maybe, but the dictionary key may also be absent, because results that earlier releases stored lack it."""
 
 
 _MAX_ITEMS = 20000

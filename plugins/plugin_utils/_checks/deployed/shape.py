@@ -21,6 +21,7 @@ _MEMBER = {"id": str, "name": str, "urls": _TEXTS, "started": bool, "learner": b
 _NODE = {
     "name": str, "addresses": _TEXTS, "ready": str, "why": str, "roles": _TEXTS, "taints": _TEXTS, "version": str,
     "cordoned": bool, "cordoned_since": Maybe(str), "pod_ranges": _TEXTS, "in_flannel": bool,
+    "os_image": Added(str),
     "pressure": [{"type": str, "why": str}],
 }  # fmt: skip
 _PODS = {

@@ -79,6 +79,10 @@ class Task(NamedTuple):
         )
         return parts is not None and any({*name.split("_")} <= parts for name in names)
 
+    def has_tag(self, tag: str) -> bool:
+        """Return whether --skip-tags with this tag leaves the task out."""
+        return any(tag in each for each in (self.tags, *self.gates))
+
     def runs_with(self, tags: AbstractSet[str]) -> bool:
         """Return whether --tags with these tags selects the task."""
         return all("always" in each or each & tags for each in (self.tags, *self.gates))

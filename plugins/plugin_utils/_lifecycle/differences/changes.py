@@ -45,6 +45,7 @@ class Changes(NamedTuple):
     repair: Mapping[str, Sequence[Difference]] | None = None
     full_run: bool = False
     elsewhere: Sequence[str] = ()
+    selection: Selection | None = None
 
 
 NOTHING = Changes({}, {}, (), ())
@@ -142,7 +143,7 @@ def find(
             # No role of cluster.yml reads this variable, so the cluster needs no change.
             del changed[name]
             elsewhere.append(name)
-    return Changes(reached, changed, drifted, tuple(refused), elsewhere=tuple(elsewhere))
+    return Changes(reached, changed, drifted, tuple(refused), elsewhere=tuple(elsewhere), selection=selection)
 
 
 def also_applied(names: Iterable[str]) -> str:

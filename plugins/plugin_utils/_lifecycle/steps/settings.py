@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
 from ..._kubespray.reach import Reach
-from ..._kubespray.selection import DOWNLOAD, FACTS
+from ..._kubespray.selection import DOWNLOAD, FACTS, KUBEADM_ETCD_FACTS, RARE_OS_FACTS
 from ..._live.cluster import Cluster
 from ..._live.installed import parse
 from ..._text.fixes import Caution
@@ -56,6 +56,8 @@ _ROLLING = (
 )
 _ONLY_CONTROL_PLANE = ("--tags", f"client,{_CONTROL_PLANE},{DOWNLOAD},{FACTS}")
 _WITHOUT_DRAINS = ("--skip-tags", "post-upgrade,pre-upgrade,system-upgrade")
+# How a Node's osImage starts for the distributions whose facts Kubespray uses as they are.
+_COMMON_SYSTEMS = ("AlmaLinux", "CentOS", "Debian", "Fedora Linux", "Oracle", "Red Hat", "Rocky", "Ubuntu")
 # The maximum length of a --limit list, which is one argument: Linux limits an argument to 128 KiB.
 _MAX_LIMIT_BYTES = 100_000
 
@@ -65,7 +67,7 @@ class Settings(Step):
     """A step that applies changed settings.
 
     `limited` is true if Kubespray runs only on `hosts`. `rolling` is true if the control plane is reconfigured first,
-    one host at a time.
+    one host at a time. `needless` is the --skip-tags value for the tasks that `tags` select but do not need.
     """
 
     what = "settings"
@@ -74,6 +76,7 @@ class Settings(Step):
 
     limited: bool = field(default=False, metadata=OPTIONAL)
     rolling: bool = field(default=False, metadata=OPTIONAL)
+    needless: str = field(default="", metadata=OPTIONAL)
 
     @classmethod
     def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
@@ -128,6 +131,7 @@ class Settings(Step):
         interrupted = saved == replace(
             self,
             tags=saved.tags,
+            needless=saved.needless if isinstance(saved, Settings) else "",
             limited=bool(saved.limited_to),
             effects=saved.effects,
         )
@@ -140,6 +144,7 @@ class Settings(Step):
                 yield from step_runs.check(self, context, playbooks.VERIFY, *playbooks.AFTER_STEP)
             return
         tags = ["--tags", self.tags] if self.tags else []
+        tags += ["--skip-tags", self.needless] if self.needless else []
         given, skipped = extra_vars(**self.variables), step_runs.skipped(self)
         if self.rolling:
             # Roll the control plane first: the handlers of cluster.yml would restart all API servers at once.
@@ -161,10 +166,6 @@ class Settings(Step):
         else:
             if self.variables.get(UPGRADE_SETUP):
                 yield step_runs.snapshot(self)
-                # Skip the role validate-container-engine if possible: it gathers slow facts that only the container
-                # engine's tasks need.
-                if "container-engine" not in self.tags:
-                    tags += ["--skip-tags", "validate-container-engine"]
             yield from step_runs.before_kubespray(self)
             yield self._split([KUBESPRAY, *tags, *given, *skipped], tags)
         yield from step_runs.after_kubespray(self)
@@ -187,6 +188,17 @@ def _is_unencrypted(cluster: Cluster) -> bool:
 
 
 def _step(reached: Mapping[str, Reach], changes: Changes, cluster: Cluster) -> Step:
+    step = _with_tags(reached, changes, cluster)
+    if not (step.tags and changes.selection):
+        return step
+    unset = frozenset[str]() if cluster.etcd_state.in_pods else KUBEADM_ETCD_FACTS
+    if all((node.os_image or "").startswith(_COMMON_SYSTEMS) for node in cluster.node_of.values()):
+        unset |= RARE_OS_FACTS
+    needless = changes.selection.needless({*step.tags.split(",")}, unset)
+    return replace(step, needless=",".join(needless))
+
+
+def _with_tags(reached: Mapping[str, Reach], changes: Changes, cluster: Cluster) -> Settings:
     hosts = tuple({host: None for name in reached for host in changes.hosts[name]})
     # Stored in the step's variables, so that a plan saved without k8n_full_run does not approve a full run.
     variables = {FULL_RUN: True} if changes.full_run else {}
@@ -238,7 +250,7 @@ def _effects(tags: set[str]) -> list[str]:
     ]
 
 
-def _at_once(step: Settings, cluster: Cluster, tags: set[str]) -> Step:
+def _at_once(step: Settings, cluster: Cluster, tags: set[str]) -> Settings:
     where = " on all its hosts at once" if len(cluster.control_plane) > 1 else ""
     restarts = (
         f"The control plane restarts{where}, and the API is down for a few seconds. The step sets "
