@@ -41,7 +41,9 @@
         path: /run/k8n-bytecode
         state: directory
         mode: "0700"
+      when: "'k8n.cluster.compiled_modules' in query('ansible.builtin.config', 'CALLBACKS_ENABLED') | flatten"
       changed_when: false
+      # Without it, modules are only slower.
       failed_when: false
 
     - name: Inspect the hosts of this run

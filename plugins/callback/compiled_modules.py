@@ -2,23 +2,27 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make hosts compile a module's files only once per task."""
+"""Pack and compile each module only once."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: compiled_modules
 type: aggregate
-short_description: Compile module files once per task on the hosts
+short_description: Pack each module once, and compile it once on each host
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Ansible sends a Python module to the host as a zip file of sources, and Python compiles each of them twice.
-  - This callback adds eight lines to the module wrapper, so that each file is compiled once and the garbage collector
-    skips the Ansible code that every module imports.
+  - Ansible sends a Python module to the host as a zip file of sources, and Python compiles each of them twice in every
+    task.
+  - This callback adds code to the module wrapper, so that each file is compiled once and the garbage collector skips
+    the Ansible code that every module imports.
+  - Modules that run as root keep their bytecode in C(/run/k8n-bytecode) for later tasks, if that directory exists. The
+    playbooks that run Kubespray create it, and a reboot removes it. It takes a few MB, and has no module arguments.
+  - The child runs of an operation such as C(apply) share the zip files that Ansible has packed.
   - On ansible-core 2.19 and later, it also preloads the JSON serialisation code for modules on the control node.
-  - It leaves no files on the hosts and adds no requirements.
+  - It adds no requirements.
   - It prints nothing. If it detects that the ansible-core internals it relies on have changed, it warns once and
     disables itself.
 options:

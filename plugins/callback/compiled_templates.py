@@ -16,8 +16,8 @@ author:
 description:
   - Ansible forks a worker for each task and host, and each worker compiles its templates again. In a Kubespray run,
     this takes more than half of the control node's CPU time.
-  - This callback caches compiled templates in the run's temporary directory and shares them between workers. It also
-    avoids copying the strings of a role each time the role is loaded.
+  - This callback caches compiled templates in the run's temporary directory and shares them between workers and the
+    child runs of an operation. It also avoids copying the strings of a role each time the role is loaded.
   - Before ansible-core 2.19, a variable such as Kubespray's C(downloads) is evaluated once for a task's arguments and
     once for its conditions, unless it uses a lookup or filter whose result can vary.
   - Before ansible-core 2.19, templates that Jinja2 evaluates at compile time, such as C({{ '%H:%M' | strftime }}),

@@ -55,7 +55,10 @@ def plays(ran: Ran) -> dict[str, int]:
 def split(ran: Ran) -> dict[str, int]:
     """Return the seconds of Kubespray's changing, unchanged and skipped tasks, and of all the rest, which is ours."""
     found = dict.fromkeys(("changing", "unchanged", "skipped"), 0.0)
-    tasks = [[*results] for _key, results in itertools.groupby(ran.results, lambda each: (each.place, each.task))]
+    tasks = [
+        [*results]
+        for _key, results in itertools.groupby(ran.results, lambda each: (each.place, each.task))
+    ]
     for before, results in itertools.pairwise(tasks):
         if not results[0].ours:
             is_skipped = all(each.state == "not_run" for each in results)

@@ -30,7 +30,10 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible.release import __version__ as core_version
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, needs
-from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import compiled_templates, switches
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
+    compiled_templates,
+    switches,
+)
 
 
 class LookupModule(LookupBase):

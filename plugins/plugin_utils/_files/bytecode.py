@@ -22,7 +22,9 @@ _PACKAGES = (f"{_PLUGINS}.plugin_utils.", f"{_PLUGINS}.module_utils.")
 
 class _Finder:
     @staticmethod
-    def find_spec(name: str, path: Sequence[str] | None, _target: object = None) -> ModuleSpec | None:
+    def find_spec(
+        name: str, path: Sequence[str] | None, _target: object = None
+    ) -> ModuleSpec | None:
         """Return the spec of one of our source files. Directories and all other names are left to the next finder."""
         if not (path and name.startswith(_PACKAGES)):
             return None

@@ -33,7 +33,9 @@ IMMUTABLE_OS_FACTS = frozenset(
 )
 CRIO_FACTS = frozenset({"crio_status_command"})
 # The facts that Kubespray replaces only to treat a rare distribution as a common one, and those for kubeadm's etcd.
-RARE_OS_FACTS = frozenset({"ansible_facts", "ansible_os_family", "ansible_distribution_major_version"})
+RARE_OS_FACTS = frozenset(
+    {"ansible_facts", "ansible_os_family", "ansible_distribution_major_version"}
+)
 KUBEADM_ETCD_FACTS = frozenset(
     {"etcd_cert_dir", "kube_etcd_cacert_file", "kube_etcd_cert_file", "kube_etcd_key_file"}
 )
@@ -77,15 +79,21 @@ class Selection:
         `unset` are further facts that Kubespray does not set on these hosts.
         """
         running = [task for task in self._tasks if task.runs_with(tags)]
-        return [tag for tag in _SLOW_FACTS if self._is_needless(tag, running, tags - {FACTS}, unset)]
+        return [
+            tag for tag in _SLOW_FACTS if self._is_needless(tag, running, tags - {FACTS}, unset)
+        ]
 
-    def _is_needless(self, tag: str, running: list[Task], wanted: AbstractSet[str], unset: AbstractSet[str]) -> bool:
+    def _is_needless(
+        self, tag: str, running: list[Task], wanted: AbstractSet[str], unset: AbstractSet[str]
+    ) -> bool:
         """Return whether the tasks with `tag` run only for their facts, and no other task reads those."""
         skipped = [task for task in running if task.has_tag(tag)]
         kept = [task for task in running if not task.has_tag(tag)]
         # A role that two plays have may lose its second run.
         sources = {task.source for task in kept}
-        if not skipped or any(task.runs_with(wanted) and task.source not in sources for task in skipped):
+        if not skipped or any(
+            task.runs_with(wanted) and task.source not in sources for task in skipped
+        ):
             return False
         kept += [handler for task in kept for handler in self._roles.playbook.notified(task)]
         setters = {name: task for task in skipped for name in (*task.facts, task.register) if name}

@@ -15,13 +15,13 @@ import json
 import os
 import platform
 import re
-import resource
 import shutil
 import statistics
 import subprocess
 import sys
 import tempfile
 from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
@@ -70,8 +70,10 @@ def main(hosts: int, rounds: int, settings: Sequence[str], arguments: Sequence[s
         folder = Path(name)
         prepare(folder, installed, hosts)
         for _round in range(rounds):
-            for each in settings:
-                cost, results = run(folder, SETTINGS[each], arguments)
+            # All at once, so that a machine whose speed drifts slows them equally.
+            with ThreadPoolExecutor(len(settings)) as pool:
+                runs = [*pool.map(lambda each: run(folder, each, arguments), settings)]
+            for each, (cost, results) in zip(settings, runs, strict=True):
                 costs[each].append(cost)
                 wanted = wanted or results
                 print(
@@ -154,9 +156,9 @@ def prepare(folder: Path, kubespray: Path, hosts: int) -> None:
     (folder / "ansible.cfg").touch()
 
 
-def run(folder: Path, speed_ups: Sequence[str], arguments: Sequence[str]) -> tuple[Cost, list[str]]:
+def run(folder: Path, setting: str, arguments: Sequence[str]) -> tuple[Cost, list[str]]:
     """Run Kubespray, and return the CPU time of all its processes and the result lines of all tasks."""
-    shutil.rmtree(folder / "facts", ignore_errors=True)
+    own, speed_ups = Path(tempfile.mkdtemp(dir=folder)), SETTINGS[setting]
     environment = {
         **{key: value for key, value in os.environ.items() if not key.startswith("ANSIBLE_")},
         **{f"K8N_{name.upper()}": str(name in speed_ups) for name in SPEED_UPS},
@@ -166,7 +168,7 @@ def run(folder: Path, speed_ups: Sequence[str], arguments: Sequence[str]) -> tup
         "ANSIBLE_CONNECTION_PLUGINS": str(HERE / "connection"),
         "ANSIBLE_CALLBACK_PLUGINS": str(HERE / "callback"),
         "ANSIBLE_CACHE_PLUGIN": "jsonfile",
-        "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(folder / "facts"),
+        "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(own / "facts"),
         "ANSIBLE_GATHERING": "smart",
         "ANSIBLE_PIPELINING": "true",
         # The values that k8n.cluster.init sets for 20 hosts.
@@ -176,23 +178,17 @@ def run(folder: Path, speed_ups: Sequence[str], arguments: Sequence[str]) -> tup
         # The order of sets decides how much memory a forked worker copies.
         "PYTHONHASHSEED": "0",
         "K8N_FACTS": str(folder / "facts.json"),
-        "K8N_RESULTS": str(folder / "results"),
+        "K8N_RESULTS": str(own / "results"),
     }
-    before = cpu()
-    done = subprocess.run(
-        [*ANSIBLE, "playbook", "-i", str(folder / "hosts.yml"), "-b", "kubernetes_sigs.kubespray.cluster", *arguments],
-        env=environment, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
-    )  # fmt: skip
-    if done.returncode:
-        sys.exit(f"{done.stdout[-5000:]}\n{done.stderr[-5000:]}")
-    after = cpu()
-    cost = Cost(after.user - before.user, after.system - before.system)
-    return cost, (folder / "results").read_text().splitlines()
-
-
-def cpu() -> Cost:
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return Cost(usage.ru_utime, usage.ru_stime)
+    with (own / "log").open("w") as log:
+        process = subprocess.Popen(
+            [*ANSIBLE, "playbook", "-i", str(folder / "hosts.yml"), "-b", "kubernetes_sigs.kubespray.cluster", *arguments],
+            env=environment, cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+        )  # fmt: skip
+    _pid, status, usage = os.wait4(process.pid, 0)
+    if status:
+        sys.exit((own / "log").read_text()[-5000:])
+    return Cost(usage.ru_utime, usage.ru_stime), sorted((own / "results").read_text().splitlines())
 
 
 def differences(wanted: Sequence[str], results: Sequence[str]) -> list[str]:

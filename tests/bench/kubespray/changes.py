@@ -143,6 +143,16 @@ def planning(bench: Bench) -> tuple[float, float]:
     return ran.seconds, max(each.at for each in ran.results if each.play == COLLECTION) - began
 
 
+def compiled_modules(bench: Bench) -> tuple[float, float]:
+    """Return the seconds of a part of cluster.yml and, as the baseline, of the same without that callback."""
+    seconds = []
+    for enabled in ("true", "false"):
+        bench.environment["K8N_COMPILED_MODULES"] = enabled
+        seconds.append(bench.run("d", ["-b", PLAYBOOK, "--tags", "preinstall"]).wall)
+    del bench.environment["K8N_COMPILED_MODULES"]
+    return seconds[0], seconds[1]
+
+
 def assert_max_pods(cluster: LabCluster, count: int) -> None:
     for host in cluster.hosts:
         cluster.said(host, f"sudo grep -x 'maxPods: {count}' /etc/kubernetes/kubelet-config.yaml")
@@ -158,6 +168,7 @@ OPERATIONS = (
     ("one kubelet setting", kubelet_setting, 0.6),
     ("a failed kubelet setting", partial(failed_setting, "kubelet", ONE_LOG_FILE), 1.2),
     ("planning", planning, 2),
+    ("the callback compiled_modules", compiled_modules, 0.95),
     ("one more worker", worker, 0.5),
 )
 

@@ -180,6 +180,19 @@ def test_imported_apply_runs_under_the_cluster_lock_with_the_vars_of_import_play
     assert site.log() == ["on", "step west {{ 6*7 }} 1", "off True 1"]
 
 
+def test_steps_of_apply_share_their_packed_modules_and_leave_nothing_behind(site):
+    packed = "{{ lookup('config', 'DEFAULT_LOCAL_TMP') }}/ansiballz_cache"
+    site.plan(
+        {"ping": None, "vars": {"ansible_python_interpreter": sys.executable}},
+        {"raw": f"stat -c '%i %y' {packed}/*.ping-* | head -n 1 >> {{{{ log }}}}"},
+        steps=2,
+    )
+    site.run("k8n.cluster.apply", code=0, ANSIBLE_CALLBACKS_ENABLED="k8n.cluster.compiled_modules")
+    first, second = site.log()
+    assert first == second
+    until(lambda: not [*(site.root / "home").rglob("ansiballz_cache")])
+
+
 def assert_one_log_and_summary(site, output, summary):
     (log,) = site.directory.glob("logs/*.log")
     assert re.findall(r"^STEP|Of a step", log.read_text(), re.M)[:2] == ["STEP", "Of a step"]

@@ -35,6 +35,15 @@ FILES = {
     f"{KUBESPRAY}/roles/checks/tasks/main.yml": "- name: Check that kube_pods_subnet is a network range\n"
     "  assert: {that: 1 / 0 > 1}\n  when: not ignore_assert_errors\n",
 }
+# A lookup that Ansible evaluates while it parses a playbook.
+PATCHED = """
+from ansible.plugins.lookup import LookupBase
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import compiled_templates, template_engine
+
+class LookupModule(LookupBase):
+    def run(self, terms, variables=None):
+        return [str(compiled_templates._enabled or template_engine._enabled)]
+"""
 STARTED = {"debug": {"msg": "STARTED"}}
 LOSE_N2 = [
     {"command": "touch {{ inventory_dir }}/ssh.down", "delegate_to": "localhost"},
@@ -42,7 +51,7 @@ LOSE_N2 = [
 ]
 
 
-def run(folder, tasks, *arguments, play=(), files=(), callback="default"):
+def run(folder, tasks, *arguments, play=(), files=(), callback="default", **environment):
     plays = [{"hosts": "all", "gather_facts": False, "tasks": tasks, **dict(play)}]
     own = {f"{KUBESPRAY}/{name}": text for name, text in dict(files).items()}
     own[f"{KUBESPRAY}/playbooks/cluster.yml"] = yaml.safe_dump(plays)
@@ -54,6 +63,7 @@ def run(folder, tasks, *arguments, play=(), files=(), callback="default"):
         folder, "playbook", "-i", "hosts", "site.yml", "-b", "-e", "k8n_break_lock=all", *arguments,
         ANSIBLE_SSH_EXECUTABLE=str(folder / "ssh"), ANSIBLE_PIPELINING="true", ANSIBLE_STDOUT_CALLBACK=callback,
         ANSIBLE_CACHE_PLUGIN="jsonfile", ANSIBLE_CACHE_PLUGIN_CONNECTION=str(folder / "facts"),
+        **environment,
     )  # fmt: skip
 
 
@@ -137,3 +147,20 @@ def test_value_from_a_vault_is_masked_on_the_screen_and_in_the_log(tmp_path):
     assert "Callback dispatch" not in done.stdout
     for text in (done.stdout, log.read_text()):
         assert "rejected" in text and "planted" not in text, text
+
+
+@pytest.mark.parametrize("is_enabled", [True, False])
+def test_compiled_templates_is_in_effect_while_kubespray_loads_if_it_is_listed(
+    tmp_path, monkeypatch, is_enabled
+):
+    listed = "k8n.cluster.compiled_templates" if is_enabled else ""
+    (tmp_path / "lookup_plugins").mkdir()
+    (tmp_path / "lookup_plugins/patched.py").write_text(PATCHED)
+    site = "- import_playbook: \"{{ lookup('patched') }}.yml\"\n"
+    for name in ("True", "False"):
+        (tmp_path / f"{name}.yml").write_text(
+            f"- {{name: PATCHED {name}, hosts: all, gather_facts: false}}"
+        )
+    monkeypatch.setitem(FILES, "site.yml", FILES["site.yml"] + site)
+    done = run(tmp_path, [STARTED], "--list-tasks", ANSIBLE_CALLBACKS_ENABLED=listed)
+    assert f"PATCHED {is_enabled}" in done.stdout, done.stdout

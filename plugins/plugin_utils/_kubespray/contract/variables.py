@@ -66,7 +66,8 @@ _DEFAULTS = """
     kube_apiserver_bind_address kube_apiserver_global_endpoint kube_apiserver_node_port_range kube_apiserver_port
     kube_apiserver_use_authentication_config_file kube_apiserver_use_authorization_config_file kube_cert_dir
     kube_config_dir kube_controller_manager_allocate_node_cidrs kube_controller_manager_bind_address
-    kube_encrypt_secret_data kube_encrypt_token kube_encryption_algorithm kube_external_ca_mode kube_manifest_dir
+    kube_encrypt_secret_data kube_encrypt_token kube_encryption_algorithm
+    kube_etcd_cacert_file kube_etcd_cert_file kube_etcd_key_file kube_external_ca_mode kube_manifest_dir
     kube_network_node_prefix kube_network_plugin kube_network_plugin_multus kube_node_addresses kube_oidc_auth
     kube_override_hostname kube_ovn_node_switch_cidr kube_ovn_tunnel_type kube_owner kube_pod_security_use_default
     kube_pods_subnet kube_pods_subnet_ipv6 kube_profiling kube_proxy_deployed kube_proxy_healthz_bind_address

@@ -143,7 +143,9 @@ def find(
             # No role of cluster.yml reads this variable, so the cluster needs no change.
             del changed[name]
             elsewhere.append(name)
-    return Changes(reached, changed, drifted, tuple(refused), elsewhere=tuple(elsewhere), selection=selection)
+    return Changes(
+        reached, changed, drifted, tuple(refused), elsewhere=tuple(elsewhere), selection=selection
+    )
 
 
 def also_applied(names: Iterable[str]) -> str:

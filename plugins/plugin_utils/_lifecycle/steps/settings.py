@@ -57,7 +57,16 @@ _ROLLING = (
 _ONLY_CONTROL_PLANE = ("--tags", f"client,{_CONTROL_PLANE},{DOWNLOAD},{FACTS}")
 _WITHOUT_DRAINS = ("--skip-tags", "post-upgrade,pre-upgrade,system-upgrade")
 # How a Node's osImage starts for the distributions whose facts Kubespray uses as they are.
-_COMMON_SYSTEMS = ("AlmaLinux", "CentOS", "Debian", "Fedora Linux", "Oracle", "Red Hat", "Rocky", "Ubuntu")
+_COMMON_SYSTEMS = (
+    "AlmaLinux",
+    "CentOS",
+    "Debian",
+    "Fedora Linux",
+    "Oracle",
+    "Red Hat",
+    "Rocky",
+    "Ubuntu",
+)
 # The maximum length of a --limit list, which is one argument: Linux limits an argument to 128 KiB.
 _MAX_LIMIT_BYTES = 100_000
 

@@ -12,7 +12,9 @@ from ansible_collections.k8n.cluster.plugins.module_utils import _bytecode
 SOURCE = b"def answer():\n    return 42\n"
 
 
-def run(directory, source=SOURCE, path="/tmp/one.zip/a.py", compile_source=zipimport._compile_source):
+def run(
+    directory, source=SOURCE, path="/tmp/one.zip/a.py", compile_source=zipimport._compile_source
+):
     names = {}
     exec(_bytecode.cached(str(directory), compile_source, path, source), names)
     return names["answer"]

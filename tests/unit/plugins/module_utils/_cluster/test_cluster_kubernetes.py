@@ -30,7 +30,7 @@ NOW = 1_796_000_000.0
 # The expected fields of a node that is not cordoned and has no pressure condition.
 OPEN = {
     "cordoned": False, "cordoned_since": None, "pod_ranges": ["10.233.64.0/24"], "in_flannel": False,
-    "pressure": [],
+    "pressure": [], "os_image": "",
 }  # fmt: skip
 VERSION = {"major": "1", "minor": "35", "gitVersion": "v1.35.4", "platform": "linux/amd64"}
 

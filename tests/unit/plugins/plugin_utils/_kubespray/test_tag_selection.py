@@ -14,6 +14,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.selection import (
     CRIO_FACTS,
     IMMUTABLE_OS_FACTS,
+    KUBEADM_ETCD_FACTS,
+    RARE_OS_FACTS,
     Selection,
 )
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import ROOT, needs_kubespray
@@ -31,11 +33,15 @@ FILES = {
 }
 
 
-def reach(root, changed):
+def selection(root, changed):
     for name, text in {**FILES, **changed}.items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(text)
-    return Selection(Roles(root)).reach("max_pods")
+    return Selection(Roles(root))
+
+
+def reach(root, changed):
+    return selection(root, changed).reach("max_pods")
 
 
 @pytest.mark.parametrize(
@@ -71,6 +77,30 @@ def test_change_to_a_variable_read_through_hostvars_cannot_be_limited_to_one_hos
     assert not reach(tmp_path, {TEMPLATE: "{{ hostvars[other]['max_pods'] }}"}).per_host
 
 
+SLOW = "{command: id, register: a_result, tags: [facts, resolvconf]}"
+NOTIFIES = "- {command: id, notify: reload}"
+
+
+@pytest.mark.parametrize(
+    ("first", "changed", "is_needless"),
+    [
+        (SLOW, {}, True),
+        (SLOW, {TEMPLATE: "{{ a_result }}"}, False),
+        (SLOW, {TEMPLATE: "{{ derived }}", f"{NODE}/defaults/main.yml": "derived: '{{ a_result }}'"}, False),
+        (SLOW, {f"{NODE}/tasks/kubelet.yml": NOTIFIES, f"{NODE}/handlers/main.yml": "- {name: reload, command: '{{ a_result }}'}"}, False),
+        (f"{SLOW},\n{{set_fact: {{a_fact: '{{{{ a_result }}}}'}}, tags: facts}}", {}, False),
+        ("{command: reboot, tags: [kubelet, resolvconf]}", {}, False),
+        ("{command: reboot, tags: [always, resolvconf]}", {}, False),
+    ],
+    ids=["unread", "template", "default", "handler", "other fact", "asked for", "always"],
+)  # fmt: skip
+def test_slow_facts_are_skipped_only_if_no_remaining_task_needs_them(
+    tmp_path, first, changed, is_needless
+):
+    made = selection(tmp_path, {"roles/first/tasks/main.yml": f"[{first}]", **changed})
+    assert made.needless({"facts", "kubelet"}, set()) == ["resolvconf"] * is_needless
+
+
 @cache
 def real():
     return Selection(Roles(ROOT), CRIO_FACTS | IMMUTABLE_OS_FACTS)
@@ -96,6 +126,40 @@ def test_changed_variable_selects_the_expected_tags_and_host_scope_in_the_real_k
 ):
     found = real().reach(variable)
     assert (",".join(sorted(found.tags)), found.per_host) == (tags, per_host)
+
+
+@needs_kubespray
+@pytest.mark.parametrize(
+    ("tags", "unset", "needless"),
+    [
+        ("download,facts,kubelet", RARE_OS_FACTS, "resolvconf,validate-container-engine"),
+        ("download,facts,kubelet", set(), "validate-container-engine"),
+        ("container-engine,facts", RARE_OS_FACTS, "resolvconf"),
+        ("control-plane,download,facts", RARE_OS_FACTS, "validate-container-engine"),
+        (
+            "control-plane,download,facts",
+            RARE_OS_FACTS | KUBEADM_ETCD_FACTS,
+            "resolvconf,validate-container-engine",
+        ),
+    ],
+)
+def test_needless_tags_in_the_real_kubespray(tags, unset, needless):
+    assert ",".join(real().needless({*tags.split(",")}, unset)) == needless
+
+
+@needs_kubespray
+def test_real_kubespray_sets_the_facts_that_count_as_unset_only_under_the_assumed_conditions():
+    setters = [task for task in Roles(ROOT).playbook.tasks if task.has_tag("resolvconf")]
+    conditions = {
+        str(task.entry["when"])
+        for task in setters
+        if task.facts & (RARE_OS_FACTS | KUBEADM_ETCD_FACTS)
+    }
+    assert conditions == {
+        "ansible_facts['distribution'] in redhat_os_family_extensions",
+        "ansible_facts['distribution'] == \"openSUSE MicroOS\"",
+        str(['etcd_deployment_type == "kubeadm"']),
+    }
 
 
 @needs_kubespray

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import copy
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -34,7 +35,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.setti
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
     commands,
 )
-from recorded_cluster import HOSTS, NEW, cluster, planned
+from recorded_cluster import HEAD as SERVER
+from recorded_cluster import HOSTS, NEW, RECORDED, cluster, planned
 
 FILES = {
     "playbooks/cluster.yml": """
@@ -238,6 +240,38 @@ def test_kubespray_run_is_limited_to_the_hosts_whose_setting_changed(root, tmp_p
     assert (
         not planned(cluster(), changed=changed._replace(hosts={"max_pods": HOSTS})).steps[0].limited
     )
+
+
+@pytest.mark.parametrize(
+    ("system", "skipped"),
+    [
+        ("Debian GNU/Linux 13", ["--skip-tags", "resolvconf"]),
+        ("UnionTech OS Server 20", []),
+        (None, []),
+    ],
+)
+def test_facts_of_the_distribution_are_skipped_only_on_a_common_one(
+    root, tmp_path, system, skipped
+):
+    (root / "roles/kubernetes/node/tasks").mkdir()
+    (root / "roles/kubernetes/node/tasks/main.yml").write_text(
+        "- command: '{{ ansible_os_family }}'"
+    )
+    (root / "roles/network_plugin/tasks").mkdir()
+    (root / "roles/network_plugin/tasks/main.yml").write_text(
+        "- {set_fact: {ansible_os_family: RedHat}, tags: [facts, resolvconf]}"
+    )
+    play = root / "playbooks/cluster.yml"
+    play.write_text(
+        "- {hosts: all, roles: [{role: network_plugin}, {role: kubernetes/node, tags: node}]}"
+    )
+    probe = copy.deepcopy(RECORDED["whole"][SERVER])
+    for node in probe["kubernetes"]["nodes"]:
+        node["os_image"] = system
+    hosts = cluster(found={SERVER: probe})
+    made = planned(hosts, changed=found(set_to(root, max_pods=2), set_to(root)))
+    run = commands(model.read(made.text()).steps[0], [], tmp_path)[0]
+    assert run == ["k8n.cluster.kubespray", "--tags", "facts,node", *skipped, "--limit", "a,b"]
 
 
 def test_plan_with_a_forced_full_run_does_not_resume_a_saved_plan_with_tags(root):
