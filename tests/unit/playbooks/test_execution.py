@@ -181,7 +181,7 @@ def test_imported_apply_runs_under_the_cluster_lock_with_the_vars_of_import_play
 
 
 def test_steps_of_apply_share_their_packed_modules_and_leave_nothing_behind(site):
-    packed = "{{ lookup('config', 'DEFAULT_LOCAL_TMP') }}/ansiballz_cache"
+    packed = f"{site.root}/home/.ansible/tmp/*/ansiballz_cache"
     site.plan(
         {"ping": None, "vars": {"ansible_python_interpreter": sys.executable}},
         {"raw": f"stat -c '%i %y' {packed}/*.ping-* | head -n 1 >> {{{{ log }}}}"},
