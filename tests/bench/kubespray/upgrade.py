@@ -47,11 +47,22 @@ def before_upgrade(life: Life):
     return cluster
 
 
+def report(name, ran):
+    """Print the time of a run by play and by kind, and for how long it kept each node cordoned."""
+    cordoned, uncordoned = (
+        {each.host: each.at for each in ran.results if each.task.endswith(task) and each.state == "passes"}
+        for task in (": Cordon node", ": Uncordon node")
+    )
+    out = {host: round(uncordoned[host] - at) for host, at in cordoned.items() if host in uncordoned}
+    say(f"{name}: {ran.seconds:.0f} s", _measured.split(ran), _measured.plays(ran))
+    say(f"{name}, seconds out of service: {out}")
+
+
 def baseline(cluster):
     cluster.said(_default.FIRST, REPLACE_GATE)
     well(ran := cluster.paste(BASELINE))
     assert upgrades.is_upgraded(cluster)
-    say(f"baseline: {ran.seconds:.0f} s", _measured.plays(ran))
+    report("baseline", ran)
     return ran.seconds
 
 
@@ -62,12 +73,12 @@ def ours(cluster):
     """
     well(cluster.run(*PLAN))
     killed = cluster.run(*APPLY, watch=Watch(INTERRUPTED, kill))
-    say(f"until the interruption: {killed.seconds:.0f} s", _measured.plays(killed))
+    report("until the interruption", killed)
     (etcd,) = cluster.state_file("steps.json")["seconds"].values()
     began = time.time()
     well(resumed := cluster.run(*APPLY))
     assert upgrades.is_upgraded(cluster)
-    say(f"resume: {resumed.seconds:.0f} s", _measured.plays(resumed))
+    report("resume", resumed)
     repeated = next(each.at for each in resumed.results if INTERRUPTED in each.task) - began
     return killed.seconds + resumed.seconds - repeated, etcd, repeated
 
@@ -83,7 +94,7 @@ def main():
         plain = baseline(before_upgrade(life))
         whole, etcd, repeated = ours(before_upgrade(life))
     rows = [
-        ("whole upgrade", whole, plain, 0.8),
+        ("whole upgrade", whole, plain, 0.65),
         ("etcd step", etcd, up, 0.25),
         ("repeated work", repeated, up, 0.15),
     ]
