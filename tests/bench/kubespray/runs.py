@@ -55,6 +55,15 @@ def set_up() -> Path:
     return kubespray
 
 
+def kubesprays_config(version: str) -> str:
+    """Return the ansible.cfg from Kubespray's repository, since the collection does not include it."""
+    done = subprocess.run(
+        ["git", "-C", str(_release.REPOSITORY), "show", f"{collection.revision(version)}:ansible.cfg"],
+        capture_output=True, text=True, check=True,
+    )  # fmt: skip
+    return done.stdout
+
+
 class Bench:
     """Runs Kubespray on a cluster with each of the Ansible settings to compare."""
 
@@ -204,17 +213,8 @@ class Bench:
         elif settings == "c":
             shutil.copy(HERE / "reference.cfg", path)
         else:
-            path.write_text(self._kubesprays_own(), encoding="utf-8")
+            path.write_text(kubesprays_config(self._tag()), encoding="utf-8")
         return path
-
-    def _kubesprays_own(self) -> str:
-        """Return the ansible.cfg from Kubespray's repository, since the collection does not include it."""
-        version = collection.revision(self._tag())
-        done = subprocess.run(
-            ["git", "-C", str(_release.REPOSITORY), "show", f"{version}:ansible.cfg"],
-            capture_output=True, text=True, check=True,
-        )  # fmt: skip
-        return done.stdout
 
     def _tag(self) -> str:
         manifest = json.loads((self.kubespray / "MANIFEST.json").read_text(encoding="utf-8"))

@@ -13,7 +13,7 @@ import sys
 import time
 from functools import partial
 
-from runs import set_up
+from runs import kubesprays_config, set_up
 
 # Import `runs` first: it adds tests/e2e to sys.path, which the imports below need.
 # isort: split
@@ -21,6 +21,7 @@ import _default
 import _measured
 from _cluster import APPLY, PLAN, Watch, kill, well
 from _life import Life, Stage, living
+from _release import collection
 from stages import upgrades
 
 FIRST = Stage(upgrades.up_with_previous_kubernetes, checkpoint=True)
@@ -28,7 +29,7 @@ FIRST = Stage(upgrades.up_with_previous_kubernetes, checkpoint=True)
 # work.
 INTERRUPTED = "Check api is up"
 BASELINE = (
-    "ANSIBLE_CONFIG=~/kubespray/ansible.cfg ansible-playbook -i cluster.k8n.yml -b -K "
+    "ANSIBLE_CONFIG=~/plain.cfg ansible-playbook -i cluster.k8n.yml -b -K "
     "kubernetes_sigs.kubespray.upgrade_cluster -e '{kubeadm_ignore_preflight_errors: [CreateJob, SystemVerification]}'"
 )
 # A command that replaces a feature gate which the new Kubernetes version has removed. Plain Kubespray would otherwise
@@ -60,7 +61,11 @@ def report(name, ran):
 
 def baseline(cluster):
     cluster.said(_default.FIRST, REPLACE_GATE)
+    config = kubesprays_config(collection.DEFAULT_VERSION)
+    (cluster.home / "plain.cfg").write_text(config, encoding="utf-8")
     well(ran := cluster.paste(BASELINE))
+    # Ansible ignores an ANSIBLE_CONFIG that it cannot find, and would use ours.
+    assert "PLAY [" in ran.output, "The baseline did not run with Kubespray's ansible.cfg."
     assert upgrades.is_upgraded(cluster)
     report("baseline", ran)
     return ran.seconds
