@@ -4,5 +4,5 @@ minor_changes:
   - apply - a run with tags skips Kubespray's slow fact tasks if no other task reads their results.
   - compiled_modules - hosts keep the bytecode of modules in ``/run/k8n-bytecode`` until they reboot, and the child runs
     of an operation share the packed modules. ``K8N_COMPILED_MODULES=false`` turns both off.
-  - compiled_templates - also speeds up the loading of Kubespray's playbooks, and child runs share the compiled templates.
+  - compiled_templates - also speeds up the loading of Kubespray's playbooks, and child runs share its cache.
   - playbooks - Python caches the bytecode of the collection's shared code, so that each run starts sooner.

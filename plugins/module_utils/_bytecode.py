@@ -47,7 +47,7 @@ def cached(
     with suppress(OSError, EOFError, TypeError, ValueError), open(name, "rb") as stored:
         code: CodeType = marshal.loads(stored.read())
         # The zip file has another path in each task.
-        _imp._fix_co_filename(code, path)
+        _imp._fix_co_filename(code, path)  # type: ignore[attr-defined] # importlib calls it too
         return code
     code, part = compile_source(path, source, *more), f"{name}.{os.getpid()}"
     with suppress(OSError):

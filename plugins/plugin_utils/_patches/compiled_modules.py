@@ -30,8 +30,8 @@ _WRAPPERS = ("_ANSIBALLZ_CODE", "ACTIVE_ANSIBALLZ_TEMPLATE")
 _UNPACKED = "\n        sys.path.insert(0, modlib_path)\n"
 _PROGRAM = f"{Path(_bytecode.__file__).read_text(encoding='utf-8')}enable()"
 # Code to insert into Ansible's module wrapper. It also exempts module_utils.basic, which lives until the module exits,
-# from garbage collection (gc.freeze). The module's own objects are collected as usual. PyPy, which Kubespray installs on
-# Flatcar, has no gc.freeze.
+# from garbage collection (gc.freeze). The module's own objects are collected as usual. PyPy, which Kubespray installs
+# on Flatcar, has no gc.freeze.
 _ADDED = f"""\
         import gc  # from the callback k8n.cluster.compiled_modules
         gc.disable()

@@ -34,6 +34,7 @@ from _environment import COLLECTIONS_PATH, KUBESPRAY, installed_kubespray
 HERE = Path(__file__).resolve().parent
 PATHS = os.environ.get("ANSIBLE_COLLECTIONS_PATH", COLLECTIONS_PATH)
 ANSIBLE = (sys.executable, "-m", "ansible")
+PLAYBOOK = "kubernetes_sigs.kubespray.cluster"
 # The name of the play at which Kubespray's cluster.yml is cut off. Only the plays before it are measured.
 NEXT_PLAY = "Install etcd"
 SPEED_UPS = (
@@ -182,7 +183,7 @@ def run(folder: Path, setting: str, arguments: Sequence[str]) -> tuple[Cost, lis
     }
     with (own / "log").open("w") as log:
         process = subprocess.Popen(
-            [*ANSIBLE, "playbook", "-i", str(folder / "hosts.yml"), "-b", "kubernetes_sigs.kubespray.cluster", *arguments],
+            [*ANSIBLE, "playbook", "-i", str(folder / "hosts.yml"), "-b", PLAYBOOK, *arguments],
             env=environment, cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
         )  # fmt: skip
     _pid, status, usage = os.wait4(process.pid, 0)

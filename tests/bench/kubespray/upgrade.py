@@ -51,10 +51,16 @@ def before_upgrade(life: Life):
 def report(name, ran):
     """Print the time of a run by play and by kind, and for how long it kept each node cordoned."""
     cordoned, uncordoned = (
-        {each.host: each.at for each in ran.results if each.task.endswith(task) and each.state == "passes"}
+        {
+            each.host: each.at
+            for each in ran.results
+            if each.task.endswith(task) and each.state == "passes"
+        }
         for task in (": Cordon node", ": Uncordon node")
     )
-    out = {host: round(uncordoned[host] - at) for host, at in cordoned.items() if host in uncordoned}
+    out = {
+        host: round(uncordoned[host] - at) for host, at in cordoned.items() if host in uncordoned
+    }
     say(f"{name}: {ran.seconds:.0f} s", _measured.split(ran), _measured.plays(ran))
     say(f"{name}, seconds out of service: {out}")
 

@@ -78,7 +78,10 @@ def test_change_to_a_variable_read_through_hostvars_cannot_be_limited_to_one_hos
 
 
 SLOW = "{command: id, register: a_result, tags: [facts, resolvconf]}"
-NOTIFIES = "- {command: id, notify: reload}"
+NOTIFIES = {
+    f"{NODE}/tasks/kubelet.yml": "- {command: id, notify: reload}",
+    f"{NODE}/handlers/main.yml": "- {name: reload, command: '{{ a_result }}'}",
+}
 
 
 @pytest.mark.parametrize(
@@ -87,7 +90,7 @@ NOTIFIES = "- {command: id, notify: reload}"
         (SLOW, {}, True),
         (SLOW, {TEMPLATE: "{{ a_result }}"}, False),
         (SLOW, {TEMPLATE: "{{ derived }}", f"{NODE}/defaults/main.yml": "derived: '{{ a_result }}'"}, False),
-        (SLOW, {f"{NODE}/tasks/kubelet.yml": NOTIFIES, f"{NODE}/handlers/main.yml": "- {name: reload, command: '{{ a_result }}'}"}, False),
+        (SLOW, NOTIFIES, False),
         (f"{SLOW},\n{{set_fact: {{a_fact: '{{{{ a_result }}}}'}}, tags: facts}}", {}, False),
         ("{command: reboot, tags: [kubelet, resolvconf]}", {}, False),
         ("{command: reboot, tags: [always, resolvconf]}", {}, False),
