@@ -32,7 +32,7 @@ CACHE = "/run/k8n-bytecode"
 def enable() -> None:
     """Make zipimport reuse its last compilation. For root, also keep all of them in CACHE, if that exists."""
     compile_source = getattr(zipimport, "_compile_source", None)
-    if compile_source:
+    if compile_source is not None:
         if os.geteuid() == 0 and os.path.isdir(CACHE):
             compile_source = partial(cached, CACHE, compile_source)
         vars(zipimport)["_compile_source"] = lru_cache(1)(compile_source)
