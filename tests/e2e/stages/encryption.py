@@ -56,9 +56,11 @@ def encrypt(cluster):
         FIRST, f"{ETCDCTL} get /registry/secrets/ --prefix --keys-only"
     ).split():
         cluster.said(FIRST, f"{ETCDCTL} get {key} | grep -ac k8s:enc:secretbox")
-    assert newest_copy(cluster).endswith(max(snapshots.iterdir()).name)
+    newest = max(snapshots.iterdir())
+    assert newest_copy(cluster).endswith(newest.name)
 
-    well(cluster.paste(f"mkdir ../old && cp .k8n/snapshots/{old.name} ../old"))
+    # verify examines only the snapshot that the hosts have recorded as the last, so the old one takes its name.
+    well(cluster.paste(f"mkdir ../old && cp .k8n/snapshots/{old.name} ../old/{newest.name}"))
     ran, findings = verify(cluster, "-e", "k8n_snapshot_dir=../old k8n_verify_workload=false")
     assert "snapshot_cannot_rebuild" in findings
     assert "encryption key" in ran.output
