@@ -136,7 +136,9 @@ def narrow_settings(cluster):
     }
     well(cluster.paste("mkdir -p host_vars"))
     (cluster.directory / f"host_vars/{THIRD}.yml").write_text(yaml.safe_dump(of_host))
-    ran = _narrow(cluster, "download,facts,haproxy,kubelet,nginx,node-label,node-taint", {"kubelet"})
+    ran = _narrow(
+        cluster, "download,facts,haproxy,kubelet,nginx,node-label,node-taint", {"kubelet"}
+    )
     assert {each.host for each in ran.results if "/roles/kubernetes/" in each.place} == {THIRD}
     assert hosts_with(cluster, "--registry-qps=7", "/etc/kubernetes/kubelet.env") == {THIRD}
     assert hosts_with(cluster, "keepalive_timeout 7m", "/etc/nginx/nginx.conf") == {THIRD}
