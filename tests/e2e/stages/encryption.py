@@ -59,7 +59,7 @@ def encrypt(cluster):
     newest = max(snapshots.iterdir())
     assert newest_copy(cluster).endswith(newest.name)
 
-    # verify examines only the snapshot that the hosts have recorded as the last, so the old one takes its name.
+    # verify does not examine a snapshot whose name is older than the hosts' record, so use the newest name.
     well(cluster.paste(f"mkdir ../old && cp .k8n/snapshots/{old.name} ../old/{newest.name}"))
     ran, findings = verify(cluster, "-e", "k8n_snapshot_dir=../old k8n_verify_workload=false")
     assert "snapshot_cannot_rebuild" in findings
