@@ -522,11 +522,12 @@ def execution_environment(session: nox.Session) -> None:
 
 @nox.session(venv_backend="none", default=False)
 def bench(session: nox.Session) -> None:
-    """Benchmarks, each reported as ratios within one run: changes (the default), upgrade, runners, checks or many."""
+    """Benchmarks: changes (the default), upgrade, playbooks, runners, checks or many."""
     many = "kubespray/bench.py many many-far --rounds 1"
     suites = {
         "changes": ["kubespray/changes.py"],
         "upgrade": ["kubespray/upgrade.py"],
+        "playbooks": ["kubespray/playbooks.py"],
         "runners": ["kubespray/runners.py"],
         "checks": [
             "ip_list.py",
@@ -535,7 +536,7 @@ def bench(session: nox.Session) -> None:
             "preflight.py",
             "batches.py",
             "verify.py",
-            "plan.py",
+            "growth.py",
         ],
         "many": [
             "control_node/bench.py",

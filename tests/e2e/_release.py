@@ -19,6 +19,8 @@ sys.path.append(str(this_collection_alone()))
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 
 DEFAULT = collection.DEFAULT_VERSION
+# The version and commit of this collection's previous release.
+LAST_RELEASE = ("0.5.0", "c3efba21")
 # The path of Kubespray's git repository, which tests/setup.sh provides. k8n.cluster.init also reads Kubespray's sample
 # inventory from it.
 REPOSITORY = Path(__file__).resolve().parent.parent.parent / ".cache" / "kubespray.git"

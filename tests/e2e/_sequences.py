@@ -6,19 +6,23 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import random
+import shlex
 import time
 from collections.abc import Callable
 from typing import NamedTuple
 
-from _cluster import APPLY, KILLED, SNAPSHOT, VERIFY, Watch, kill, well
+from _cluster import APPLY, DEPLOY, ETCDCTL, KILLED, SNAPSHOT, UP, VERIFY, Watch, kill, well
 from _default import ADDRESSES, FIRST, SECOND, SPARE, THIRD
 from _drill import follow_advice, resume_command, steps
 from _kubernetes import KUBECTL, has_restarted, items, kubectl, ready, settles
 from stages import maintenance, recovery, upgrades, workers
 
 _BOOT_SECONDS = 90
+_APPROVED = ("-e", "k8n_auto_approve=true")
+_KUBECONFIG = ("ansible-playbook", "k8n.cluster.kubeconfig")
 
 
 class Operation(NamedTuple):
@@ -50,14 +54,46 @@ def scale(cluster):
 
 
 def setting(cluster):
+    """Change a setting of the kubelet with site.yml, without a saved plan."""
+
     def capacities():
         return {int(node["status"]["capacity"]["pods"]) for node in items(cluster, "nodes")}
 
     wanted = max(capacities()) + 1
     cluster.set_variables(kubelet_max_pods=wanted)
-    steps(cluster)
     points = ("Write kubelet config file", "Record the deployed hosts")
-    return Operation(APPLY, points, lambda: capacities() == {wanted})
+    return Operation((*DEPLOY, *_APPROVED), points, lambda: capacities() == {wanted})
+
+
+def harden(cluster):
+    """Turn on the audit log with `up`. An earlier personal kubeconfig must keep working."""
+    well(cluster.run(*_KUBECONFIG, "-b", "-e", "k8n_kubeconfig_user=dev"))
+    personal = shlex.quote((cluster.directory / "artifacts/users/dev.conf").read_text())
+    cluster.set_variables(kubernetes_audit=True)
+
+    def is_done():
+        cluster.said(
+            FIRST,
+            f"echo {personal} > /run/dev.conf && kubectl --kubeconfig /run/dev.conf get pods",
+        )
+        return "--audit-policy-file" in cluster.said(FIRST, "pgrep -a kube-apiserver")
+
+    points = ("Write api audit policy yaml", "Record the deployed hosts")
+    return Operation((*UP, "-e", "k8n_dir=.", *_APPROVED), points, is_done)
+
+
+def encrypt(cluster):
+    """Encrypt the Secrets of an unencrypted cluster with converge."""
+    cluster.set_variables(kube_encrypt_secret_data=True)
+    steps(cluster)
+
+    def is_done():
+        stored = cluster.said(FIRST, f"{ETCDCTL} get /registry/secrets/ --prefix -w json")
+        values = [base64.b64decode(each["value"]) for each in json.loads(stored)["kvs"]]
+        return all(each.startswith(b"k8s:enc:") for each in values)
+
+    points = ("Write secrets for encrypting secret data at rest", "Record the deployed hosts")
+    return Operation(("ansible-playbook", "k8n.cluster.converge", "-b"), points, is_done)
 
 
 def renew(cluster):
@@ -109,7 +145,7 @@ def upgrade(cluster):
     return Operation(APPLY, points, lambda: upgrades.is_upgraded(cluster))
 
 
-OPERATIONS = (scale, setting, renew, maintain, restore)
+OPERATIONS = (scale, setting, harden, renew, maintain, restore)
 FAULTS = ("killed run", "power loss", "power loss of all hosts", "reinstalled host")
 
 
@@ -168,7 +204,7 @@ def play(life, say, seed, choices=OPERATIONS):
 
 
 def sequence(seed, choices=OPERATIONS):
-    """Return Turns in a random order fixed by `seed`, with each operation once and each fault at least once."""
+    """Return up to five Turns that `seed` fixes, with no operation twice. Five have each fault at least once."""
     chance = random.Random(seed)
     operations, faults = (
         chance.sample(each, len(each)) for each in (choices, (*FAULTS, chance.choice(FAULTS)))

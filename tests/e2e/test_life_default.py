@@ -11,7 +11,7 @@ import os
 import _default
 import pytest
 from _life import Stage, living
-from _sequences import play
+from _sequences import OPERATIONS, encrypt, play
 from stages import (
     control_plane,
     encryption,
@@ -96,5 +96,6 @@ def test_every_e2e_invariant_check_fails_on_a_deliberately_broken_cluster(life):
 @pytest.mark.parametrize("seed", os.environ.get("K8N_E2E_SEEDS", "1 2").split())
 def test_sequence(life, say, seed):
     """Run a random sequence of operations and faults. An even seed starts from the stage that encrypts Secrets."""
-    life.go_to(STAGES[0] if int(seed) % 2 else Stage(encryption.encrypt, checkpoint=True))
-    play(life, say, seed)
+    is_plain = int(seed) % 2
+    life.go_to(STAGES[0] if is_plain else Stage(encryption.encrypt, checkpoint=True))
+    play(life, say, seed, (*OPERATIONS, encrypt) if is_plain else OPERATIONS)

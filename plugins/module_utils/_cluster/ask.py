@@ -20,6 +20,8 @@ from .._commands import CommandTimeoutError, run, run_read_only, timed_out
 # A command prefix that clears the environment. Proxy variables and variables such as KUBECONFIG could redirect
 # requests, and etcdctl fails if an option is set by both a variable and a flag.
 BARE = ["/usr/bin/env", "-i", "PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "ETCDCTL_API=3"]
+# A short query spends a third of its CPU time in Go's garbage collector, which saves it only 1 MiB.
+_QUERY = [*BARE, "GOGC=400"]
 _MAX_OUTPUT = 32 * 1024 * 1024
 _MAX_ERROR = 300
 # Limit on parallel commands: each takes about 50 MiB, and the host may have little memory.
@@ -62,7 +64,7 @@ def ask(argv: list[str], timeout: float) -> Any:
 
     `timeout` is in seconds. Raises AskError if the output is not JSON or is an empty value.
     """
-    done = run_read_only({"kind": "command", "argv": [*BARE, *argv]}, timeout, _MAX_OUTPUT)
+    done = run_read_only({"kind": "command", "argv": [*_QUERY, *argv]}, timeout, _MAX_OUTPUT)
     try:
         answer = json.loads(done["stdout"])
     except ValueError:

@@ -29,10 +29,9 @@ from _kubernetes import (
     wait_for_restart,
     web,
 )
+from _release import LAST_RELEASE
 
 CAS = "sha256sum /etc/ssl/etcd/ssl/ca.pem /etc/ssl/etcd/ssl/ca-key.pem /etc/kubernetes/ssl/ca.crt"
-# The version and commit of the previous release.
-LAST_RELEASE = ("0.5.0", "c3efba21")
 PROCESSES = "systemctl show -p MainPID etcd kubelet containerd"
 
 

@@ -4,8 +4,8 @@
 
 """Test cluster directories that earlier releases of this collection wrote.
 
-That of 0.3.0 is from an upgrade of eight hosts, that of 0.4.0 from a changed setting. A sample's subdirectory
-state/ stands for .k8n.
+That of 0.3.0 is from an upgrade of eight hosts, that of 0.4.0 from a changed setting, and that of 0.5.0 from three
+control plane hosts. A sample's subdirectory state/ stands for .k8n.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import selection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots import coverage
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import recorded
@@ -36,7 +37,7 @@ RELOAD = {
 }
 
 
-@pytest.fixture(params=["0.3.0", "0.4.0"])
+@pytest.fixture(params=["0.3.0", "0.4.0", "0.5.0"])
 def directory(request, tmp_path):
     sample = Path(__file__).with_name(f"directory-{request.param}")
     shutil.copytree(sample, tmp_path / "prod", ignore=shutil.ignore_patterns("*.license"))
@@ -48,6 +49,11 @@ def test_state_files_load_without_data_loss(directory):
     stored = {path.name: path.read_text() for path in directory.glob(".k8n/*.json")}
     assert len(stored) >= 4
     assert {name: RELOAD[name](directory) for name in stored} == stored
+
+
+def test_directory_keeps_its_kubespray_release(directory):
+    running = json.loads((directory / ".k8n/deployed.json").read_text())["versions"]["kubespray"]
+    assert selection.request(directory, "", "").release == f"v{running}"
 
 
 def test_inventory_still_yields_the_deployed_hosts_in_the_same_order(directory, tmp_path):

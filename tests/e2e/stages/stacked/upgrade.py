@@ -6,16 +6,19 @@
 
 from __future__ import annotations
 
+import os
 import re
 import shlex
+import subprocess
+import tempfile
 
 import _invariants
 from _asked import api, ask_a_service, assert_no_request_lost, outages
-from _cluster import DEPLOY, NO_DOWNLOADS, PLAN, SNAPSHOT, apply_until, assert_hosts, well
+from _cluster import DEPLOY, NO_DOWNLOADS, PLAN, ROOT, SNAPSHOT, apply_until, assert_hosts, well
 from _drill import refusals, resume_command, steps
 from _fixes import printed
 from _kubernetes import assert_ready, assert_web, kubectl
-from _release import DEFAULT
+from _release import DEFAULT, LAST_RELEASE, REPOSITORY, this_collection_alone
 from _stacked import ADDRESSES, CONTROL_PLANE, FIRST, SECOND
 from _upgrade import OLD, assert_upgraded, cordoned, drained, versions
 
@@ -23,7 +26,14 @@ KEEP_ONE = ("-e", "k8n_snapshots_kept=1")
 
 
 def deploy_previous_release(cluster):
-    cluster.use(OLD)
+    """Deploy with the last release of this collection and its Kubespray, then update only the collection."""
+    with tempfile.TemporaryDirectory() as collections:
+        prefix = "--prefix=ansible_collections/k8n/cluster/"
+        archive = subprocess.check_output(["git", "archive", prefix, LAST_RELEASE[1]], cwd=ROOT)
+        subprocess.run(["tar", "-x", "-C", collections], input=archive, check=True)
+        given = (f"kubespray_version={OLD}", f"k8n_kubespray_source={REPOSITORY.resolve()}")
+        _controller(cluster, collections, *given)
+    cluster.update()
     cluster.layout(CONTROL_PLANE, control_plane=CONTROL_PLANE, etcd=CONTROL_PLANE)
     cluster.sets("workers", "all")
     cluster.sets("vars", NO_DOWNLOADS)
@@ -38,6 +48,31 @@ def deploy_previous_release(cluster):
     assert_ready(cluster)
     assert_web(cluster)
     kubectl(cluster, "delete daemonset,service web --cascade=foreground")
+    _update_the_collection(cluster)
+
+
+def _controller(cluster, collections, *variables):
+    """Run the controller playbook of the collection in `collections`, in a shell without an activated cluster."""
+    options = [f"-e{each}" for each in (f"k8n_dir={cluster.directory}", *variables)]
+    subprocess.run(
+        ["ansible-playbook", "k8n.cluster.controller", *options],
+        env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(collections), "PYTHONPATH": ""},
+        cwd=cluster.folder, stdin=subprocess.DEVNULL, check=True,
+    )  # fmt: skip
+
+
+def _update_the_collection(cluster):
+    """Follow "Update the collection" in docs/upgrade.md. The directory keeps its Kubespray, and nothing is to do."""
+    pin = cluster.directory / "kubespray.cfg"
+    assert not pin.exists()
+    _controller(cluster, this_collection_alone())
+    well(cluster.run("ansible-playbook", "k8n.cluster.init", "-e", "k8n_dir=."))
+    ran, findings = _invariants.verify(cluster)
+    well(ran)
+    assert "host_changed" not in findings
+    assert f"release = {OLD}\n" in pin.read_text()
+    assert steps(cluster) == []
+    assert cluster.state_file("plan-result.json")["outcome"] == "no_changes"
 
 
 def upgrade(cluster):

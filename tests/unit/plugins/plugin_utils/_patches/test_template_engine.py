@@ -9,7 +9,6 @@ from __future__ import annotations
 import copy
 import inspect
 import itertools
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -23,7 +22,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
     compiled_code,
     compiled_templates,
     known_hooks,
-    template_engine,
 )
 from jinja2 import Environment
 
@@ -32,7 +30,6 @@ if not compiled_templates.HAS_ENGINE:
 
 from ansible._internal._templating import _engine, _jinja_bits, _lazy_containers
 from ansible.module_utils._internal import _deprecator, _stack
-from ansible.module_utils._internal._datatag import _AnsibleTaggedStr
 
 trusted = template.trust_as_template
 TEMPLATES = [
@@ -52,21 +49,10 @@ CONDITIONS = [
 
 
 @pytest.fixture
-def plain(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Start with an unpatched Ansible, and undo the patches after the test."""
+def plain(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, undone_patches: None) -> None:
+    """Start with an unpatched Ansible and an empty cache."""
     monkeypatch.setattr(C, "DEFAULT_LOCAL_TMP", str(tmp_path))
     monkeypatch.setattr(compiled_code, "_codes", {})
-    monkeypatch.setattr(template_engine, "_enabled", False)
-    environment = _jinja_bits.AnsibleEnvironment
-    for name in ("compile", "compile_expression"):
-        monkeypatch.setattr(environment, name, getattr(environment, name))
-    layers = "_flatten_and_lazify_vars"
-    monkeypatch.setattr(_jinja_bits, layers, getattr(_jinja_bits, layers))
-    monkeypatch.setattr(_stack, "caller_frame", _stack.caller_frame)
-    yield
-    if template_engine._enabled:
-        del _engine.TemplateEngine.__deepcopy__
-        del _AnsibleTaggedStr.__deepcopy__
 
 
 def variables() -> dict[str, Any]:

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measure the CPU time and memory of the plan playbook after a kubelet setting changes, for 30 and 300 hosts.
+"""Measure the CPU time and memory of read-only playbooks for 30 and 300 hosts.
 
-The playbook and Kubespray are real. The hosts are simulated by mocks of the modules that inspect them.
+The playbooks and Kubespray are real. The hosts are simulated by mocks of the modules that inspect them.
 """
 
 from __future__ import annotations
@@ -39,6 +39,14 @@ RECORD = """
     - {k8n.cluster.__internal.kubespray.kubespray_settings: {}, register: settings}
     - k8n.cluster.__internal.verify.cluster_record: {settings: settings, adopt: true}
 """
+# Each playbook, a text that its output must have, and its variables.
+PLAYBOOKS = (
+    ("dynamic_groups", "", "{}"),
+    ("upgrade_path", "Kubespray", "{}"),
+    ("batches", "run.sh", "k8n_batches_dir=batches"),
+    ("plan", "PLAN: 1 step.", "kubelet_max_pods=99"),
+    ("verify", "VERIFY: ", "k8n_verify_workload=false"),
+)
 
 
 def address(host):
@@ -89,7 +97,7 @@ def measured(directory, expected, *arguments):
 
 
 def main():
-    rows = []
+    rows = {name: [] for name, _expected, _variables in PLAYBOOKS}
     with tempfile.TemporaryDirectory() as scratch:
         collection = Path(scratch, "ansible_collections/k8n/cluster")
         for part in ("meta", "playbooks", "plugins", "roles"):
@@ -102,16 +110,16 @@ def main():
             directory = Path(scratch, str(count))
             simulate(directory, count)
             measured(directory, "are recorded", "record.yml")
-            seconds, memory = measured(
-                directory, "PLAN: 1 step.", "k8n.cluster.plan", "-e", "kubelet_max_pods=99"
-            )
-            rows.append((count, seconds, memory))
-            print(f"{count:4} hosts: {seconds:6.1f} s of CPU time, {memory:5.0f} MiB", flush=True)
-    hosts, seconds, memory = (last / first for first, last in zip(rows[0], rows[-1]))
-    print(
-        f"{hosts:g} times the hosts: {seconds:.1f} times the CPU time, {memory:.1f} times the memory"
-    )
-    return int(max(seconds, memory) > hosts)
+            for name, expected, variables in PLAYBOOKS:
+                cost = measured(directory, expected, f"k8n.cluster.{name}", "-e", variables)
+                rows[name].append((count, *cost))
+                print(f"{name:15}{count:4} hosts: {cost[0]:6.1f} s, {cost[1]:4.0f} MiB", flush=True)
+    is_linear = True
+    for name, costs in rows.items():
+        hosts, seconds, memory = (last / first for first, last in zip(costs[0], costs[-1]))
+        print(f"{name}, {hosts:g} times the hosts: CPU time {seconds:.1f}, memory {memory:.1f}")
+        is_linear &= max(seconds, memory) <= hosts
+    return int(not is_linear)
 
 
 if __name__ == "__main__":
