@@ -148,12 +148,13 @@ def locked(run: Callable[[nox.Session], None]) -> Callable[[nox.Session], None]:
 
 
 antsibull_nox.load_antsibull_nox_toml()
-# The tests are not shipped, and ruff and yamllint already check them.
+# The tests are not shipped, and ruff and yamllint already check them. The slow pylint is left to `make test-all`.
 add_sanity(
     "source",
     WANTED_CORE,
-    "the source alone",
+    "the source alone, without pylint",
     "--exclude=tests/",
+    "--skip-test=pylint",
     *(
         f"--target-python={python}"
         for python in (HOST_PYTHONS[0], THIS_PYTHON)

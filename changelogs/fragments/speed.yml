@@ -6,3 +6,4 @@ minor_changes:
     of an operation share the packed modules. ``K8N_COMPILED_MODULES=false`` turns both off.
   - compiled_templates - also speeds up the loading of Kubespray's playbooks, and child runs share its cache.
   - playbooks - Python caches the bytecode of the collection's shared code, so that each run starts sooner.
+  - verify and plan - the queries of the API server and etcd take less CPU time on the hosts.

@@ -42,7 +42,7 @@ RECORD = """
 # Each playbook, a text that its output must have, and its variables.
 PLAYBOOKS = (
     ("dynamic_groups", "", "{}"),
-    ("upgrade_path", "Kubespray", "{}"),
+    ("upgrade_path", "Kubespray", f"k8n_kubespray_source={ROOT}/.cache/kubespray.git"),
     ("batches", "run.sh", "k8n_batches_dir=batches"),
     ("plan", "PLAN: 1 step.", "kubelet_max_pods=99"),
     ("verify", "VERIFY: ", "k8n_verify_workload=false"),

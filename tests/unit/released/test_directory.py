@@ -56,6 +56,16 @@ def test_directory_keeps_its_kubespray_release(directory):
     assert selection.request(directory, "", "").release == f"v{running}"
 
 
+@pytest.mark.parametrize("directory", ["0.5.0"], indirect=True)
+def test_snapshot_stays_current_when_verify_records_the_cas(directory):
+    held = coverage.STATE.read(directory)
+    record = deployed.STATE.read(directory)._replace(ca={"etcd": ["ab"], "kubernetes": ["cd"]})
+    deployed.STATE.write(directory, record.text())
+    assert held.changed_records(directory) == []
+    deployed.STATE.write(directory, record._replace(hosts=record.hosts[:2]).text())
+    assert held.changed_records(directory) == ["hosts and versions"]
+
+
 def test_inventory_still_yields_the_deployed_hosts_in_the_same_order(directory, tmp_path):
     ran = subprocess.run(
         [sys.executable, "-m", "ansible", "inventory", "-i", "cluster.k8n.yml", "--list"],

@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -23,6 +24,7 @@ from . import age, store
 from .cluster_files import PREFIX
 
 _RECORDS = {"deployed.json": "hosts and versions", "settings.json": "settings"}
+_CAS = re.compile(rb',\s*"ca":\s*\{[^}]*\}')
 
 
 class Coverage(NamedTuple):
@@ -41,7 +43,7 @@ class Coverage(NamedTuple):
             what
             for name, what in _RECORDS.items()
             if (path := directory / DIRECTORY / name).is_file()
-            and _digest(path.read_bytes()) != self.records.get(name)
+            and self.records.get(name) not in _digests(path.read_bytes())
         ]
 
 
@@ -99,6 +101,11 @@ def _of_archive(path: Path, content: archive.Archive) -> Coverage:
 
 def _file(path: Path) -> str:
     return f"{path.name} {path.stat().st_size}"
+
+
+def _digests(content: bytes) -> set[str]:
+    """Return the digests of the copies that are as good as this state file. verify adds missing CAs by itself."""
+    return {_digest(content), _digest(_CAS.sub(b"", content))}
 
 
 def _digest(content: bytes) -> str:

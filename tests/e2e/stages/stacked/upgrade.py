@@ -70,7 +70,7 @@ def _update_the_collection(cluster):
     ran, findings = _invariants.verify(cluster)
     well(ran)
     assert "host_changed" not in findings
-    assert f"release = {OLD}\n" in pin.read_text()
+    assert f"release = {OLD}@" in pin.read_text()
     assert steps(cluster) == []
     assert cluster.state_file("plan-result.json")["outcome"] == "no_changes"
 
