@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 namespace: k8n
 name: cluster
-version: 0.5.0
+version: 0.6.0
 readme: README.md
 authors:
   - The k8n maintainers

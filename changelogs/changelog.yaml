@@ -445,9 +445,8 @@ releases:
           be inspected, where Kubespray could have created a new CA, and before it
           would drain a host of a cluster that is gone.
         - kubespray - tests flags and feature gates also if the download directory
-          is mounted ``noexec`` or was cleared by a reboot.
-          If that test cannot run on an installed node, the
-          run stops unless ``k8n_confirm`` names the variable.
+          is mounted ``noexec`` or was cleared by a reboot. If that test cannot run
+          on an installed node, the run stops unless ``k8n_confirm`` names the variable.
         - playbooks - an import is skipped if ``--limit`` or ``--tags`` selects nothing
           of the cluster.
         - playbooks - on Python 3.8 and 3.9, print how to get a newer Python instead
@@ -475,9 +474,9 @@ releases:
         - playbooks - after a failed task and in the findings of ``verify``, the errors
           from the hosts' logs are printed. The new playbook ``support`` writes one
           archive for a bug report, with secrets masked.
-        - up - a new cluster gets kube-proxy's iptables mode (nftables from Kubernetes 1.36 on) instead of
-          the deprecated ipvs mode. Existing clusters, a mode that you set and clusters
-          with ipvs settings are not changed.
+        - up - a new cluster gets kube-proxy's iptables mode (nftables from Kubernetes
+          1.36 on) instead of the deprecated ipvs mode. Existing clusters, a mode
+          that you set and clusters with ipvs settings are not changed.
         - up, controller - if no installed Python suits Kubespray, they download one
           into the cluster directory, after a prompt or with ``controller_download_python=true``.
       minor_changes:
@@ -511,3 +510,315 @@ releases:
     fragments:
       - 0.5.0.yml
     release_date: '2027-01-05'
+  0.6.0:
+    changes:
+      breaking_changes:
+        - A first installation encrypts Secrets, and writes that choice to ``group_vars/all/00-encryption.yml``.
+          If that file cannot be written, or to opt out, set ``kube_encrypt_secret_data``
+          yourself. Existing clusters do not change.
+        - Certificates are due 120 days before they expire, and ``maintain`` renews
+          them too. If they are valid for less than a year, lower ``certificate_days``
+          in ``k8n_thresholds``.
+        - Every first installation writes ``upstream_dns_servers`` and ``kube_proxy_mode``
+          to ``group_vars/all``, as ``up`` did. It stops if it cannot, or if the hosts
+          have no DNS server in common. Set the variables that it prints, or ``kube_proxy_mode``
+          to ``ipvs`` for Kubespray's default.
+        - Kubespray v2.29 is no longer tested. Upgrade such a cluster to v2.30.0.
+        - Run ``controller`` and ``init`` in each cluster directory, and commit the
+          ``kubespray.cfg`` that they write. From then on ``plan``, ``apply``, ``converge``
+          and the other playbooks that run Kubespray refuse another installed release.
+          If you install Kubespray yourself, change ``release`` in that file when
+          you upgrade.
+        - Run ``init`` and ``verify`` in each cluster directory, and commit the result.
+          That gives the cluster its own SSH sockets, and records its CAs. If the
+          directory has a bastion, add ``-e k8n_trust_host_keys=true`` or ``-e k8n_known_hosts=FILE``
+          to ``init``; with your own inventory, add the bastion's key to your ``known_hosts``.
+        - The fetched kubeconfig names its context after that directory too. Replace
+          ``kubernetes-admin@cluster.local`` with ``prod``, and ``kubernetes-admin@cluster.local-HOST``
+          with ``prod-HOST``.
+        - adopt, kubespray and prepare - take the cluster lock, so they fail while
+          another run changes the cluster.
+        - apply, deploy and restore - fail if their closing snapshot fails. Fix the
+          cause, or set ``k8n_snapshot_after_change`` to false.
+        - controller and init - ``kubespray_version=BRANCH@COMMIT`` installs that
+          commit even if the branch has moved on. To be stopped when a name moves,
+          pin a tag.
+        - controller and init - without ``kubespray_version``, they keep the release
+          of the directory. To upgrade, edit ``kubespray.cfg`` or pass ``kubespray_version``.
+          To create a cluster with the former default, pass ``kubespray_version=v2.31.0``.
+        - converge - ``k8n_auto_approve`` no longer covers a step that loses pods,
+          manual edits or etcd data, or that needs a decision. Run ``plan``, read
+          it, and then ``apply``.
+        - deploy, up and ``site.yml`` - on a recorded cluster they do what ``converge``
+          does, so a change needs a saved plan, a prompt or ``k8n_auto_approve``,
+          and ``--tags`` and ``--limit`` do not apply. ``kubespray`` refuses changed
+          settings. To run Kubespray without a plan and a rollback, pass ``-e k8n_unprotected=true``.
+          ``deploy`` records a cluster in any writable inventory directory.
+        - init - ``ansible.cfg`` is the same on every machine, with at most 20 forks.
+          Run ``init`` once and commit the result. A clone then needs only ``controller``.
+          Raise ``forks`` if preflight advises it.
+        - init - fails if ``k8n_nodes`` omits a host of the inventory. To remove the
+          host, add ``-e init_overwrite=cluster.k8n.yml``.
+        - init - git now takes variable files with ``vault`` in their name. Encrypt
+          any such file before you commit.
+        - ip_list - refuses a string ``nodes`` that is only ``ip,access_ip``, a key
+          that occurs twice, and a node named ``bastion``. Write the entry as a list
+          item, merge the keys, or use the option ``bastion``.
+        - ip_list, init and up - refuse a list that may keep or drop a host by mistake.
+          That is a line that starts with ``;`` or a spreadsheet error, a remark after
+          an address, a status such as ``decommissioned``, and for a new cluster a
+          role column that contradicts ``control_plane``. Correct the line that the
+          error names.
+        - kubespray - ``k8n_playbook=recover_control_plane`` is refused if ``broken_etcd``
+          has hosts and etcd is 3.6 or later, because Kubespray can delete the surviving
+          member's data and then fail. Run ``k8n.cluster.verify`` and follow its diagnosis.
+        - maintain - without a terminal, a pod that no controller recreates stops
+          the run. Name it in ``k8n_confirm``.
+        - plan - refuses an upgrade that would overwrite another tool's add-on, downgrade
+          one, or stop at Cilium. Follow the refusal, or add ``-e k8n_confirm=components``.
+        - plan - the outcome is ``not_compared`` instead of ``no_changes`` if a setting
+          could not be compared. Give each clone and CI job the same ``.k8n/key.json``,
+          which all hidden values now need.
+        - plan and apply - a setting that was deployed with ``-e``, or from a missing
+          vault file or a file that git ignores, is no longer removed if the run lacks
+          it. Move it to committed ``group_vars``, or name it in ``k8n_confirm``.
+        - preflight - blocks a word other than a boolean in a boolean variable of
+          Kubespray, such as ``flase``. Write ``true`` or ``false``.
+        - prepare - without ``prepare_firewall_sources``, the cluster's ports are
+          open only to the networks of the nodes. List all networks there, with those
+          of load balancers and API clients.
+        - reset, and the removal of a node - keep the host's own firewall rules. Set
+          ``flush_iptables`` to true to lose them. ``reset`` takes a snapshot first
+          unless you pass ``-e k8n_snapshot_before_reset=false``, and moves Kubespray's
+          keys out of ``credentials``.
+        - reset, apply and restore - the name in ``k8n_reset`` and ``k8n_restore_cluster``
+          is that of the inventory's directory, such as ``prod``, instead of ``cluster.local``.
+        - 'snapshot - deletes the unencrypted snapshots that Kubespray leaves in ``/var/backups/etcd-*``,
+          except for a recent one. To keep them, set ``etcd_backup_retention_count:
+          -1``.'
+        - snapshot - does not create ``k8n_snapshot_dir`` in an empty directory, or
+          use it below a mount point of ``/etc/fstab`` that is not mounted. Mount
+          the share, or create the directory yourself.
+        - snapshot - encrypted snapshots from earlier releases are no longer rotated,
+          because their cluster is unknown. Delete them yourself.
+      bugfixes:
+        - A clone that lacks a colleague's node is told to pull, not to delete the
+          node.
+        - A control plane host can join a cluster that has ``remove_anonymous_access``.
+        - Kubespray's ``kubeadm reset`` after a failed or interrupted control plane
+          join no longer runs on a member of a standalone etcd, whose data it deleted.
+          If the join cannot be retried, preflight prints a reset that keeps etcd.
+        - The evidence has the newest lines of the journal before systemd 254 too,
+          and ranks errors from before the run last.
+        - The last screen quotes the error instead of the start of the output, shows
+          a first attempt that failed differently, and reports an error in a task
+          of this collection as its own fault.
+        - The reset of a host no longer fails with CRI-O on Debian, and no longer
+          descends into the cgroup file system that Calico mounts.
+        - The summary of a run does not count localhost as a host, or advise repeating
+          a refused plan.
+        - apply - a fault of the pod network from before the change no longer causes
+          a rollback.
+        - apply - a rollback deletes an EndpointSlice that the failed change created.
+        - apply - a rollback restores Kubespray's whole directories, Helm releases
+          and all its objects, and keeps their ``last-applied-configuration``. If
+          anything is left, it says ``PARTLY ROLLED BACK``, and the next plan applies
+          the old value.
+        - apply and converge - with ansible-core 2.19, a change in waves no longer
+          fails with ``Conditionals must have a boolean result``.
+        - audit - an assertion that raises an error is reported with that error, not
+          with the explanation of a false result.
+        - bundle, preflight - find Cilium's Envoy image with Kubespray 2.32, which
+          has renamed its variables.
+        - deploy - ``--check`` works on new hosts.
+        - init - accepts an apostrophe in the path, and a killed or concurrent run
+          no longer leaves a directory that ignores ``k8n_nodes``.
+        - init - copies Kubespray's sample as comments, so that it cannot override
+          your settings. A deployed cluster keeps its copy, and the new check ``variable_overridden``
+          names the lines that it outranks.
+        - ip_list - names the cause for a section heading, a numbered list, a typographic
+          dash in a range, and an inventory file that is not UTF-8.
+        - kubespray - a host that is unreachable during the guards stops the run before
+          Kubespray starts, and a host that Kubespray leaves out stops it before anything
+          is recorded.
+        - plan - a flag that kubeadm sets by itself, such as ``--enable-admission-plugins``,
+          is no longer called a manual edit when a new setting replaces it.
+        - plan - a setting is no longer reported as changed only because ansible-core
+          2.19 renders it differently from 2.18, such as ``[]`` and ``"[]"``.
+        - plan - in an upgrade, an entry that the deployed Kubespray release wrote
+          is listed as a change of the release, not as a manual edit to keep. ``adopt``
+          records the manual edits that it finds, so that the plan still tells them
+          apart. If an earlier version has adopted manual edits, run ``adopt`` again
+          before you install the next Kubespray release.
+        - plan - lists manual edits of kube-proxy's settings whose default is empty,
+          such as ``nodePortAddresses``.
+        - plan - no longer prints "Not reviewed" for the tasks that are new in Kubespray
+          2.32.
+        - plan - prints the command that removes a lost member of kubeadm-managed
+          etcd, and then plans the rest.
+        - plan - the lines of Kubespray's sample are not listed under "Secrets not
+          compared".
+        - plan - with Kubespray 2.32, applies a setting of the container runtime by
+          tags instead of a full run.
+        - plan, adopt - files that Kubespray writes only on other Linux distributions
+          are no longer listed.
+        - plan, apply, converge, deploy, kubespray, restore, bundle, preflight - refuse
+          a Kubespray that lacks a role, file, tag or variable that they rely on,
+          and name it. Before, a renamed role made them leave out work without a message.
+        - preflight - blocks if kubelet-csr-approver cannot resolve a node's name,
+          or if a new cluster's kube-vip address is in use. It no longer asks for
+          ``loadbalancer_apiserver`` beside kube-vip, or reports one unreachable load
+          balancer twice.
+        - preflight - does not limit ``kube_network_node_prefix`` if Kubespray 2.32
+          turns off the allocation of node CIDRs.
+        - preflight - no longer writes to the disk of an etcd member that has data.
+        - preflight - reports any string in a boolean variable, such as ``flase``
+          or ``"off"``.
+        - prepare - no longer adds the SSH user to the sudo group if sudo works.
+        - snapshot - no longer deletes or restores the snapshots of another cluster
+          in the same directory.
+        - up - chooses the kube-proxy mode for the real version of a Kubespray directory
+          or branch, and a retry no longer switches from iptables to nftables.
+        - verify - ``sysctl_not_loaded`` ignores ``net.netfilter.nf_conntrack_max``,
+          which kube-proxy overwrites.
+        - verify - waits for an etcd member that is only starting.
+      major_changes:
+        - New clusters get Kubespray's branch ``release-2.32`` at commit ``dbaabc563``,
+          with Kubernetes 1.36 and ansible-core 2.19. Existing cluster directories
+          keep their release.
+        - The new file ``kubespray.cfg`` in the cluster directory holds the release,
+          its commit, its source and the version of ansible-core. ``controller`` and
+          ``init`` write and read it, so an upgrade is a one-line change in git.
+      minor_changes:
+        - A Kubespray release that is newer than the newest tested one is called untested,
+          by ``upgrade_path`` too.
+        - An unknown check id is answered with the nearest ids.
+        - Every playbook that runs Kubespray recognizes the known faults of the installed
+          release in its source, and avoids them where it can. With v2.32.0, these
+          include the failures with a plain ``/etc/resolv.conf``, with IPv6 and in
+          an etcd upgrade, and the reissue of etcd's certificates in every wave. ``audit``
+          and ``plan`` state those that remain.
+        - The module ``batches`` is public.
+        - The playbook ``kubeconfig`` issues and revokes personal kubeconfigs.
+        - The progress callback explains a failed SSH connection as preflight does.
+        - apply - a rollout of the network plugin or another DaemonSet stops at the
+          first pod that exits.
+        - apply - a run with tags skips Kubespray's slow fact tasks if no other task
+          reads their results.
+        - compiled_modules - hosts keep the bytecode of modules in ``/run/k8n-bytecode``
+          until they reboot, and the child runs of an operation share the packed modules.
+          ``K8N_COMPILED_MODULES=false`` turns both off.
+        - compiled_templates - also speeds up the loading of Kubespray's playbooks,
+          and child runs share its cache.
+        - compiled_templates and cleaned_facts callbacks - on ansible-core 2.17 and
+          2.18 too, each disables itself with a warning if the internals that it patches
+          have changed.
+        - init and up - ``k8n_workers`` gives a dedicated control plane, ``k8n_api_address``
+          one address for all API servers, and ``k8n_profile=hardened`` hardening
+          settings. See ``docs/production.md``.
+        - maintain - the plan lists the pending packages.
+        - plan - enabling encryption is a step of its own, so that the other settings
+          keep their rollback.
+        - plan - writes ``reports/plan.md`` for a pull request. ``examples/pull-requests``
+          has a workflow that uses it.
+        - plan and adopt - no longer list the files that are not compared for manual
+          edits.
+        - playbooks - Python caches the bytecode of the collection's shared code,
+          so that each run starts sooner.
+        - preflight - checks the port of kube-vip's metrics, ``custom_cni_namespace``,
+          and the keys of ``local_volume_provisioner_storage_classes``, which Kubespray
+          2.32 renamed. It recognizes openSUSE MicroOS.
+        - preflight - mounts an overlay in containerd's directory (``image_store_unusable``),
+          and blocks Gateway API's experimental channel, and Multus if the group ``k8s_cluster``
+          starts with a worker.
+        - preflight - the check ``kube_version_end_of_life`` warns about a Kubernetes
+          version that is past its end of life.
+        - preflight - warns if several API servers have no shared address.
+        - preflight and plan - render and parse Kubespray's templates with your variables
+          (``template_fails``). To accept a webhook without its URL, waive that check
+          instead of ``component_misconfigured``.
+        - snapshot - ``k8n_snapshot_upload`` hands an encrypted snapshot to your upload
+          command. With ``k8n_snapshot_identity``, the run fails if that key cannot
+          decrypt the new snapshot.
+        - up - installs the default release without a prompt if there is no Kubespray,
+          so it needs no ``kubespray_version``.
+        - up - its help shows the options of a first installation. It still accepts
+          those of ``converge``, whose help lists them.
+        - upgrade_path - leads to the default release, although that has no tag, and
+          accepts a cluster that runs it.
+        - verify - checks the enabled add-ons in their own namespaces (``addon_incomplete``),
+          errors that system pods keep logging (``system_pod_logs_errors``), and mirror
+          pods (``static_pod_not_listed``).
+        - verify - ends with six lines of status, checks kube-vip's address and the
+          security settings of the running components, and warns if the last snapshot
+          is more than 26 hours old. The hosts record that snapshot for all clones.
+        - verify and plan - the queries of the API server and etcd take less CPU time
+          on the hosts.
+      release_summary: "What you must do:\n\n- In each cluster directory, run ``controller``,\
+        \ ``init`` and ``verify`` as ``docs/upgrade.md`` describes, and commit\n \
+        \ the result with the new ``kubespray.cfg``. The directory keeps its Kubespray\
+        \ release, and its snapshots still\n  restore. With a bastion, ``init`` needs\
+        \ ``k8n_trust_host_keys`` or ``k8n_known_hosts``.\n- Before that commit, encrypt\
+        \ each variable file that has ``vault`` in its name, because git now takes\
+        \ it.\n- If an earlier release has adopted manual edits, run ``adopt`` again\
+        \ before you upgrade Kubespray.\n- Give every clone and CI job the same ``.k8n/key.json``.\n\
+        - In scripts, replace ``cluster.local`` with the name of the cluster directory\
+        \ in ``k8n_reset``,\n  ``k8n_restore_cluster`` and the kubeconfig's context.\n\
+        - A job that runs ``deploy``, ``up`` or ``site.yml`` on an existing cluster\
+        \ now needs a saved plan or\n  ``k8n_auto_approve``.\n- Delete the logs of\
+        \ first deployments, which have kubeadm's bootstrap token and certificate\
+        \ key.\n- Read \"Breaking Changes\", \"Removed Features\" and \"Security Fixes\"\
+        \ below for the steps that only some users need.\n"
+      removed_features:
+        - The former check ids in ``k8n_checks`` and ``k8n_waivers``. Replace ``os``
+          with ``os_unsupported``, ``systemd`` with ``systemd_missing``, ``hostname``
+          with ``hostname_invalid``, ``ip_not_local`` with ``ip_not_on_interface``,
+          ``cilium_kernel`` and ``nftables_kernel`` with ``kernel_old``, ``control_plane_memory``
+          and ``node_memory`` with ``memory_low``, ``fact_cache`` with ``limit_without_fact_cache``,
+          and ``kube_version_known`` with ``kube_version_unknown``.
+        - The module ``kubespray_settings``. For the option ``settings`` of ``node_probe``,
+          pass the key ``settings`` of ``reports/preflight.json``.
+        - The modules that ``ansible-doc -l`` did not list, except ``batches``, and
+          all lookups. Run or import the playbooks instead, such as ``up`` for ``cluster_run``
+          and ``cluster_site``, and ``apply`` for ``cluster_steps`` and ``cluster_apply``.
+        - The playbooks that the reference called building blocks, except ``dynamic_groups``.
+          Each remaining playbook takes the lock and reaches the bastion by itself.
+          Instead of ``reconfigure``, run ``plan`` and ``apply``.
+        - prepare - the option ``prepare_allow_unsupported_os``, which had no effect.
+          Delete it.
+      security_fixes:
+        - A command can no longer reach another cluster with the same addresses through
+          an open SSH connection, and every playbook that changes hosts refuses those
+          whose CAs differ from the recorded ones.
+        - Ansible's default callback no longer prints the bootstrap token and the
+          certificate key in a first installation.
+        - The bastion's SSH host key is checked like those of the hosts.
+        - The progress output, the logs and the reports mask the values of vault files
+          and ``credentials``, keys and tokens.
+        - '``.k8n/settings.json`` has a keyed digest of every hidden value. If your
+          git history has that file, change each weak password whose variable was
+          in a vault file but is not named like a secret.'
+        - '``artifacts``, ``credentials``, ``reports``, ``logs`` and ``batches`` exclude
+          themselves from any git repository.'
+        - progress - the log and the output of a failed command no longer show kubeadm's
+          bootstrap token and certificate key, and skipped loop items are not logged.
+          Delete the logs of first deployments, or do not share them.
+        - support, and the evidence of a failure - mask a known secret completely,
+          also inside a Basic credential, and the signature of a download URL. The
+          last screen of a rollback gets the same mask.
+    fragments:
+      - 0.6.0.yml
+      - boolean-conditionals.yml
+      - checks-for-kubespray-2.32.yml
+      - exact-host-lists.yml
+      - internal-names.yml
+      - known-faults.yml
+      - kubespray-contract.yml
+      - kubespray-release.yml
+      - observed.yml
+      - one-mask.yml
+      - safe-defaults.yml
+      - speed.yml
+      - team.yml
+      - upgrade-plan.yml
+    release_date: '2027-01-09'

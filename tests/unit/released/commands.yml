@@ -8,6 +8,10 @@
 - -i hosts.yaml -b k8n.cluster.deploy
 - -i hosts.yaml -b k8n.cluster.verify
 - -i hosts.yaml k8n.cluster.preflight
+- -i localhost, k8n.cluster.controller -e k8n_dir=prod
+- -i localhost, k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.11-15
+  -e k8n_user=admin -e k8n_control_plane=3 -e k8n_workers=exclude_control_plane
+  -e k8n_api_address=10.10.1.100 -e k8n_profile=hardened
 - -i prod.k8n.yml k8n.cluster.prepare
 - -i prod.k8n.yml k8n.cluster.prepare --check --diff
 - k8n.cluster.adopt -b
@@ -18,6 +22,7 @@
 - k8n.cluster.batches -e k8n_batches_dir=batches -e k8n_batch_playbook=k8n.cluster.kubespray
 - k8n.cluster.bundle -e k8n_bundle=/media/stick/bundle
 - k8n.cluster.bundle_serve -e k8n_bundle=/srv/bundle -K
+- k8n.cluster.controller -e k8n_dir=.
 - k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v2.31.0
 - k8n.cluster.controller -e k8n_dir=prod
 - k8n.cluster.controller -e k8n_dir=prod --check --diff
@@ -46,6 +51,8 @@
 - k8n.cluster.init -e k8n_dir=prod -e kubespray_version=v2.31.0
 - k8n.cluster.init -e k8n_dir=prod -e kubespray_version=v2.31.0 --check
   --diff
+- k8n.cluster.kubeconfig -b -e k8n_kubeconfig_user=dev@example.org -e k8n_kubeconfig_revoke=true
+- k8n.cluster.kubeconfig -b -e k8n_kubeconfig_user=dev@example.org -e k8n_kubeconfig_role=edit
 - k8n.cluster.kubespray -b -e k8n_playbook=remove_node -e node=node7
 - k8n.cluster.maintain -b
 - k8n.cluster.maintain -b --check
@@ -64,8 +71,10 @@
 - k8n.cluster.restore -b -e k8n_snapshot=2026-03-01T02-00-00Z.tar.gz
 - k8n.cluster.run_batches -e k8n_batch_runners=admin@10.9.0.1,admin@10.9.0.2
 - k8n.cluster.snapshot -b
+- k8n.cluster.snapshot -b -e k8n_snapshot_identity=~/backup.key
 - k8n.cluster.support
 - k8n.cluster.unpack -e k8n_snapshot=2026-03-01T02-00-00Z.tar.gz -e k8n_dir=prod
+- k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4,10.20.1.3 -e k8n_user=admin
 - k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4,10.20.1.3 -e kubespray_version=v2.31.0
   -e k8n_user=admin
 - k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4,10.20.1.3 -e kubespray_version=v2.31.0
