@@ -51,6 +51,10 @@ def recorded(directory: Path, name: str) -> Iterator[None]:
     with operation.editing(directory) as record:
         own.resumes = record.unfinished.get(name, operation.Attempt()).began
         others = {other: each for other, each in record.unfinished.items() if other != name}
+        # A child run is resumed through its parent, because its own command line names files that end with it.
+        running = [each for each in others.values() if each.state == operation.RUNNING]
+        if running and command.INHERITED in os.environ:
+            own.command, own.cwd = running[0].command, running[0].cwd
         record.attempts = {**others, name: own}
     # Delete the old operation.log, unless this run has already lost its terminal: then an earlier import of this
     # playbook in the same run may be writing to it.

@@ -15,7 +15,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.lock import orphans
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import notice
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import command, notice
 
 
 @pytest.fixture
@@ -68,6 +68,26 @@ def test_concurrent_up_run_does_not_overwrite_the_state_file_or_log_of_the_first
             raise StoppedError
         assert stored.read_text() == before
         assert notice.of(tmp_path).text.endswith(f"tail -f {tmp_path / operation.OUTPUT}")
+
+
+def test_apply_in_a_child_run_is_resumed_with_the_command_of_its_parent(
+    tmp_path, stored, monkeypatch
+):
+    monkeypatch.setattr("sys.argv", ["ansible-playbook", "k8n.cluster.up", "-K"])
+
+    def child():
+        with monkeypatch.context() as patch:
+            patch.setenv(command.INHERITED, "-K")
+            patch.chdir(tmp_path)
+            patch.setattr("sys.argv", ["ansible-playbook", "site.yml", "--become-password-file=a"])
+            with attempt.recorded(tmp_path, operation.APPLY):
+                raise StoppedError
+
+    with pytest.raises(StoppedError), attempt.recorded(tmp_path, operation.UP):
+        child()
+    text = notice.of(tmp_path).text
+    assert text.startswith("UNFINISHED: apply")
+    assert text.endswith("  ansible-playbook k8n.cluster.up -K")
 
 
 def test_only_processes_left_by_recent_ansible_tasks_are_detected_as_orphans():
