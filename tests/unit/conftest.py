@@ -11,7 +11,6 @@ import os
 import pytest
 from ansible_collections.k8n.cluster.tests.sessions import _inherited
 from ansible_collections.k8n.cluster.tests.unit import isolated_ansible
-from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray
 
 # Reset the environment at import time, not in a fixture, because Ansible reads its configuration as soon as the first
 # test module imports it.
@@ -27,37 +26,3 @@ def _allow_ansible_in_quick_tests(
 ) -> None:
     if request.node.get_closest_marker("quick"):
         monkeypatch.setattr(isolated_ansible, "QUICK", False)
-
-
-@pytest.fixture
-def undone_patches(monkeypatch):
-    """Undo after the test what compiled_templates does to the template engine of ansible-core 2.19 and later."""
-    from ansible._internal._templating import _engine, _jinja_bits
-    from ansible.module_utils._internal import _stack
-    from ansible.module_utils._internal._datatag import _AnsibleTaggedStr
-    from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import template_engine
-
-    monkeypatch.setattr(template_engine, "_enabled", False)
-    for owner, name in (
-        (_jinja_bits.AnsibleEnvironment, "compile"),
-        (_jinja_bits.AnsibleEnvironment, "compile_expression"),
-        (_jinja_bits, "_flatten_and_lazify_vars"),
-        (_stack, "caller_frame"),
-    ):
-        monkeypatch.setattr(owner, name, getattr(owner, name))
-    yield
-    if template_engine._enabled:
-        del _engine.TemplateEngine.__deepcopy__
-        del _AnsibleTaggedStr.__deepcopy__
-
-
-@pytest.fixture(autouse=True)
-def _render_kubespray_as_a_cluster_directory_does(request):
-    """Enable compiled_templates for the tests that read Kubespray, whose templates otherwise take most of the time."""
-    if needs_kubespray.mark in request.node.iter_markers():
-        # Imported here, because the tests of module_utils also run on a Python that plugin_utils refuses.
-        from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import compiled_templates
-
-        if compiled_templates.HAS_ENGINE:
-            request.getfixturevalue("undone_patches")
-            compiled_templates.enable()
