@@ -9,7 +9,7 @@ from __future__ import annotations
 import _default
 import pytest
 from _life import Stage, living
-from _sequences import OPERATIONS, play, upgrade
+from _sequences import maintain, play, renew, restore, setting, upgrade
 from stages import upgrades
 
 STAGES = [
@@ -32,4 +32,4 @@ def test_stage(life, stage):
 
 def test_sequence(life, say):
     life.go_to(STAGES[0])
-    play(life, say, "3", (upgrade, *OPERATIONS[1:]))
+    play(life, say, "3", (upgrade, setting, renew, maintain, restore))
