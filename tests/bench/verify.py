@@ -10,12 +10,10 @@ It always counts the network probes and the control node's memory for 30 and 300
 
 from __future__ import annotations
 
-import io
 import os
 import statistics
 import subprocess
 import sys
-import tarfile
 import tempfile
 import time
 import tracemalloc
@@ -62,11 +60,10 @@ def live(collections: str) -> float:
 
     The first round only opens the SSH connections, and is not counted.
     """
-    archive = subprocess.run(
-        ["git", "archive", BASELINE], cwd=ROOT, check=True, capture_output=True
-    ).stdout
-    with tempfile.TemporaryDirectory() as old, tarfile.open(fileobj=io.BytesIO(archive)) as files:
-        files.extractall(Path(old, "ansible_collections/k8n/cluster"))
+    from _environment import this_collection_at
+
+    with tempfile.TemporaryDirectory() as folder:
+        old = this_collection_at(BASELINE, Path(folder))
         rounds = [
             (
                 timed(f"{old}{os.pathsep}{collections}", "VERIFY:"),

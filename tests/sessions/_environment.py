@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import importlib
 import os
+import subprocess
 import sys
 from contextlib import suppress
 from pathlib import Path
@@ -60,6 +61,16 @@ def this_collection_alone() -> Path:
     with suppress(FileExistsError):
         link.symlink_to(os.path.relpath(ROOT, link.parent))
     return ALONE
+
+
+def this_collection_at(commit: str, folder: Path) -> Path:
+    """Return a collections path inside `folder` with this collection as it was at the commit."""
+    collections = folder / commit
+    if not collections.exists():
+        prefix = f"--prefix={commit}/ansible_collections/k8n/cluster/"
+        archive = subprocess.check_output(["git", "archive", prefix, commit], cwd=ROOT)
+        subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)
+    return collections
 
 
 def ansible_environment() -> dict[str, str]:

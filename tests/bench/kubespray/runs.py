@@ -26,7 +26,7 @@ sys.path.insert(0, str(ROOT / "tests" / "e2e"))
 import _closed  # noqa: E402 # found by the line above
 import _release  # noqa: E402 # found by the line above
 from _cluster import LabCluster  # noqa: E402 # found by the line above
-from _environment import COLLECTIONS, KUBESPRAY  # noqa: E402 # _closed has put it on the path
+from _environment import COLLECTIONS, KUBESPRAY, this_collection_at  # noqa: E402 # see _closed
 from _release import collection  # noqa: E402 # found like _release
 
 # The name of the play at which Kubespray's cluster.yml is cut off. Only the plays before it are measured.
@@ -141,7 +141,8 @@ class Bench:
         sockets.mkdir(exist_ok=True)
         # The truncated copy of Kubespray must come first in the path, because `make setup` installs the full Kubespray
         # next to this collection.
-        paths = [self.collections, *([self._earlier()] if settings == "e" else []), COLLECTIONS]
+        earlier = [this_collection_at(EARLIER, self.folder)] if settings == "e" else []
+        paths = [self.collections, *earlier, COLLECTIONS]
         environment = {
             **self.environment,
             "ANSIBLE_CONFIG": str(self._config(settings)),
@@ -178,14 +179,6 @@ class Bench:
                 ["ssh", "-o", f"ControlPath={socket}", "-O", "exit", "any"],
                 check=False, capture_output=True,
             )  # fmt: skip
-
-    def _earlier(self) -> Path:
-        """Return a collections path with this collection at the commit EARLIER."""
-        collections, archive = self.folder / "earlier", self.folder / "earlier.zip"
-        if not collections.exists():
-            subprocess.run(["git", "-C", ROOT, "archive", "-o", archive, EARLIER], check=True)
-            shutil.unpack_archive(archive, collections / "ansible_collections" / "k8n" / "cluster")
-        return collections
 
     def _earlier_config(self) -> Path:
         """Write a copy of init's ansible.cfg without the settings that were added after the commit EARLIER.

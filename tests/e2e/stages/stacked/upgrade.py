@@ -11,14 +11,16 @@ import re
 import shlex
 import subprocess
 import tempfile
+from pathlib import Path
 
 import _invariants
 from _asked import api, ask_a_service, assert_no_request_lost, outages
-from _cluster import DEPLOY, NO_DOWNLOADS, PLAN, ROOT, SNAPSHOT, apply_until, assert_hosts, well
+from _cluster import DEPLOY, NO_DOWNLOADS, PLAN, SNAPSHOT, apply_until, assert_hosts, well
 from _drill import refusals, resume_command, steps
+from _environment import this_collection_alone, this_collection_at
 from _fixes import printed
 from _kubernetes import assert_ready, assert_web, kubectl
-from _release import DEFAULT, LAST_RELEASE, REPOSITORY, this_collection_alone
+from _release import DEFAULT, LAST_RELEASE, REPOSITORY
 from _stacked import ADDRESSES, CONTROL_PLANE, FIRST, SECOND
 from _upgrade import OLD, assert_upgraded, cordoned, drained, versions
 
@@ -27,10 +29,8 @@ KEEP_ONE = ("-e", "k8n_snapshots_kept=1")
 
 def deploy_previous_release(cluster):
     """Deploy with the last release of this collection and its Kubespray, then update only the collection."""
-    with tempfile.TemporaryDirectory() as collections:
-        prefix = "--prefix=ansible_collections/k8n/cluster/"
-        archive = subprocess.check_output(["git", "archive", prefix, LAST_RELEASE[1]], cwd=ROOT)
-        subprocess.run(["tar", "-x", "-C", collections], input=archive, check=True)
+    with tempfile.TemporaryDirectory() as folder:
+        collections = this_collection_at(LAST_RELEASE[1], Path(folder))
         given = (f"kubespray_version={OLD}", f"k8n_kubespray_source={REPOSITORY.resolve()}")
         _controller(cluster, collections, *given)
     cluster.update()
