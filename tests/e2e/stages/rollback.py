@@ -41,7 +41,9 @@ def configuration(cluster):
 
 def assert_unchanged(cluster, before):
     after = configuration(cluster)
-    assert not {key for key in {*before, *after} if before.get(key) != after.get(key)}
+    pairs = {key: (before.get(key), after.get(key)) for key in {*before, *after}}
+    changed = {key: (old, new) for key, (old, new) in pairs.items() if old != new}
+    assert not changed, changed
 
 
 def last_screen(ran):
