@@ -196,7 +196,7 @@ class Tag:
     PREINSTALL = _tag("preinstall", Use.RESTORE)
     PRE_UPGRADE = _tag("pre-upgrade", Use.GUARDS, _UPGRADE)
     RESET = _tag("reset", playbooks=(Playbook.RESET,))
-    RESOLVCONF = _tag("resolvconf")
+    RESOLVCONF = _tag("resolvconf", playbooks=_BOTH)
     SYSTEM_UPGRADE = _tag("system-upgrade", playbooks=_UPGRADE)
     UPGRADE = _tag("upgrade", Use.GUARDS, _BOTH)
     VALIDATE_ENGINE = _tag("validate-container-engine", Use.GUARDS, _BOTH)

@@ -13,11 +13,16 @@ from collections.abc import Iterator
 
 from ..._inventory.quorum import losses
 from ..._kubespray import versions
+from ..._kubespray.contract.declared import Tag
 from .. import step_runs
 from ..context import RunContext, UpgradeContext
 from ..playbooks import IN_UPGRADE, PREFLIGHT_WITH_FACTS, Command, limit
 from ..step import Step
 from ._upgrading import VARIABLES, Upgrading
+
+# The following Upgrade step handles the container runtime and the etcd certificates. No etcd task needs the facts about
+# the resolver.
+_SKIPPED = ",".join((Tag.ENGINE, Tag.ETCD_SECRETS, Tag.RESOLVCONF))
 
 
 class UpgradeEtcd(Upgrading):
@@ -69,8 +74,7 @@ class UpgradeEtcd(Upgrading):
             *(() if self._preflight_has_facts else self._facts()),
             ["k8n.cluster.__internal.etcd_v2_off", *limit(*self.hosts)],
         )
-        # Skip the etcd certificates and the container runtime, which the following Upgrade step handles.
-        skipped = ["--skip-tags", "container-engine,etcd-secrets"] if self.roll else []
+        skipped = ["--skip-tags", _SKIPPED] if self.roll else []
         yield from (
             [*step_runs.kubespray(self, host), "--tags", self.tags, *skipped] for host in self.hosts
         )

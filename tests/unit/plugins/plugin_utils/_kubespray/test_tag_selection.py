@@ -144,6 +144,11 @@ def test_changed_variable_selects_the_expected_tags_and_host_scope_in_the_real_k
             RARE_OS_FACTS | KUBEADM_ETCD_FACTS,
             "resolvconf,validate-container-engine",
         ),
+        (
+            "download,etcd,facts",
+            RARE_OS_FACTS | KUBEADM_ETCD_FACTS,
+            "resolvconf,validate-container-engine",
+        ),
     ],
 )
 def test_needless_tags_in_the_real_kubespray(tags, unset, needless):

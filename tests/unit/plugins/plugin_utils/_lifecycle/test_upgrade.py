@@ -190,7 +190,7 @@ def test_each_outdated_etcd_member_is_upgraded_in_a_separate_kubespray_run(tmp_p
         "--tags",
         "download,etcd,facts",
         "--skip-tags",
-        "container-engine,etcd-secrets",
+        "container-engine,etcd-secrets,resolvconf",
     ]
 
 
