@@ -28,8 +28,10 @@ MANAGED = (
     "/etc/systemd/system /etc/sysctl.d /etc/modules-load.d /usr/local/bin /opt/cni/bin"
 )
 # Path suffixes to ignore when comparing hosts. Every full Kubespray run changes the backups, the join token and the
-# image list, and Flannel's pod resets the owner of its CNI plugin.
-VOLATILE = ("~", ".old", "/kubeadm-client.conf", "/kubeadm-images.yaml", "/opt/cni/bin/flannel")
+# image list, Flannel's pod resets the owner of its CNI plugin, and every change records its snapshot.
+VOLATILE = (
+    "~", ".old", "/kubeadm-client.conf", "/kubeadm-images.yaml", "/opt/cni/bin/flannel", "/k8n-last-snapshot.json",
+)  # fmt: skip
 # Manual edits to make on a host, as path: (sed script, new text). One more edit adds RECORD to the Corefile. A language
 # model chose the edits without knowing how this collection detects them.
 EDITS = {
