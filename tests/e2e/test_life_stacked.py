@@ -11,7 +11,7 @@ from _life import Stage, living
 from _release import missing
 from _stacked import StackedCluster
 from _upgrade import OLD
-from stages import rollback
+from stages import guards, rollback
 from stages.stacked import (
     bad_values,
     etcd,
@@ -25,6 +25,7 @@ from stages.stacked import (
 
 STAGES = [
     Stage(upgrade.deploy_previous_release, checkpoint=True),
+    Stage(guards.cert_manager_of_the_previous_release, branch=True),
     Stage(upgrade.upgrade, checkpoint=True),
     Stage(maintenance.maintain),
     Stage(settings.rolling_api_setting),

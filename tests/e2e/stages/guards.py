@@ -7,19 +7,24 @@
 from __future__ import annotations
 
 import json
+import shlex
+from contextlib import contextmanager
 
-from _cluster import UNPROTECTED, well
+from _cluster import KUBESPRAY, UNPROTECTED, well
 from _default import SECOND
 from _fixes import printed
 from _kubernetes import kubectl
 
 from .maintenance import UPGRADE
 
+CERT_MANAGER = ("-e", '{"cert_manager_enabled": true}', *UNPROTECTED)
+
 
 def guards(cluster):
     _the_binaries_reject_arguments_before_anything_changes(cluster)
     _a_second_container_runtime_is_not_uninstalled(cluster)
-    _the_secrets_of_cert_manager_survive(cluster)
+    with _secret_of_cert_manager_survives(cluster):
+        well(cluster.run(*KUBESPRAY, "--tags", "cert-manager", *CERT_MANAGER))
 
 
 def _the_binaries_reject_arguments_before_anything_changes(cluster):
@@ -56,20 +61,24 @@ def _a_second_container_runtime_is_not_uninstalled(cluster):
     well(cluster.run(*command))
 
 
-def _the_secrets_of_cert_manager_survive(cluster):
-    """A Secret in the namespace cert-manager survives when Kubespray's cert-manager add-on is enabled.
+def cert_manager_of_the_previous_release(cluster):
+    """Before v2.32, Kubespray would delete the namespace. The run is refused, and the printed command keeps it."""
+    with _secret_of_cert_manager_survives(cluster):
+        refused = cluster.run(*KUBESPRAY, "--tags", "cert-manager", *CERT_MANAGER)
+        assert refused.code
+        (fix,) = printed(refused.output.partition("REFUSED: ")[2])
+        well(cluster.paste(f"{fix.line} {shlex.join(CERT_MANAGER)}"))
+
+
+@contextmanager
+def _secret_of_cert_manager_survives(cluster):
+    """Assert that the block installs the add-on and keeps a Secret in its namespace.
 
     The lab has no cert-manager images, so only the objects are checked, not the pods.
     """
     kubectl(cluster, "create namespace cert-manager")
     kubectl(cluster, "-n cert-manager create secret generic company-ca")
-    enabled = """-e '{"cert_manager_enabled": true}' -e k8n_unprotected=true"""
-    refused = cluster.paste(
-        f"ansible-playbook k8n.cluster.kubespray -b -K --tags cert-manager {enabled}"
-    )
-    assert refused.code
-    (fix,) = printed(refused.output.partition("REFUSED: ")[2])
-    well(cluster.paste(f"{fix.line} {enabled}"))
+    yield
     assert "company-ca" in kubectl(cluster, "get secrets -n cert-manager")
     assert "cert-manager" in kubectl(cluster, "get deployments -n cert-manager")
     kubectl(cluster, "delete --ignore-not-found -f /etc/kubernetes/addons/cert_manager")
