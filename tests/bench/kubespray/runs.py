@@ -26,7 +26,11 @@ sys.path.insert(0, str(ROOT / "tests" / "e2e"))
 import _closed  # noqa: E402 # found by the line above
 import _release  # noqa: E402 # found by the line above
 from _cluster import LabCluster  # noqa: E402 # found by the line above
-from _environment import COLLECTIONS, KUBESPRAY, this_collection_at  # noqa: E402 # see _closed
+from _environment import (  # noqa: E402 # importing _closed has put its directory on sys.path
+    COLLECTIONS,
+    KUBESPRAY,
+    this_collection_at,
+)
 from _release import collection  # noqa: E402 # found like _release
 
 # The name of the play at which Kubespray's cluster.yml is cut off. Only the plays before it are measured.
