@@ -14,7 +14,7 @@ from _drill import change, steps
 from _fixes import printed
 from _kubernetes import items
 
-from .settings import state
+from .settings import differences, state
 
 AUDIT_POLICY = {
     "kube_kubeadm_apiserver_extra_args": {"audit-policy-file": "/etc/audit/policy.yaml"}
@@ -40,9 +40,7 @@ def configuration(cluster):
 
 
 def assert_unchanged(cluster, before):
-    after = configuration(cluster)
-    pairs = {key: (before.get(key), after.get(key)) for key in {*before, *after}}
-    changed = {key: (old, new) for key, (old, new) in pairs.items() if old != new}
+    changed = differences(before, configuration(cluster))
     assert not changed, changed
 
 

@@ -88,6 +88,12 @@ def state(cluster):
     return found
 
 
+def differences(before, after):
+    """Return the old and the new value of each entry that differs between two results of `state`."""
+    pairs = {key: (before.get(key), after.get(key)) for key in {*before, *after}}
+    return {key: (old, new) for key, (old, new) in pairs.items() if old != new}
+
+
 def mock_images(*names):
     """Return variables that replace the images of these components, which the lab lacks, with the pause image."""
     return {
@@ -161,9 +167,8 @@ def narrow_settings(cluster):
     full = cluster.run(*KUBESPRAY, "-e", '{"k8n_full_run": true, "force_etcd_cert_refresh": false}')
     well(full)
     assert downloaded(full)
-    after = state(cluster)
-    changed = {key for key in {*before, *after} if before.get(key) != after.get(key)}
-    assert not changed, str(changed)
+    changed = differences(before, state(cluster))
+    assert not changed, changed
 
 
 def leftovers(cluster):
