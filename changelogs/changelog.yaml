@@ -608,6 +608,7 @@ releases:
         - Kubespray's ``kubeadm reset`` after a failed or interrupted control plane
           join no longer runs on a member of a standalone etcd, whose data it deleted.
           If the join cannot be retried, preflight prints a reset that keeps etcd.
+        - Paths in a host's home directory are no longer masked as secrets.
         - The evidence has the newest lines of the journal before systemd 254 too,
           and ranks errors from before the run last.
         - The last screen quotes the error instead of the start of the output, shows

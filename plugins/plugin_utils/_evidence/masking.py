@@ -23,6 +23,8 @@ from .._text.mask import Mask, remember
 from .._text.outside import MOST_DEPTH, OutsideError, is_vaulted, read_bytes
 
 _VAULT = b"$ANSIBLE_VAULT"
+# The shell's variables in the fact ansible_env. Their names resemble that of a password.
+_WORKING_DIRECTORIES = ("PWD", "OLDPWD")
 
 
 def of_hosts(
@@ -100,6 +102,6 @@ def _values(name: str, value: object, is_secret: bool = False, depth: int = 0) -
     elif isinstance(value, (str, int)) and not isinstance(value, bool):
         text = str(value)
         yield from secrets.url_passwords(text)
-        is_path = name.endswith(("_dir", "_file", "_path"))
+        is_path = name.endswith(("_dir", "_file", "_path")) or name in _WORKING_DIRECTORIES
         if is_secret or (secrets.in_name(name) and not is_path and "{{" not in text):
             yield text
