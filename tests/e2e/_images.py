@@ -69,6 +69,7 @@ CONTENTS = {
     "registry": Content("registry", "registry", "/bin/registry", ("/bin/registry",), bare=True),
     # The image for pods that the tests themselves start. Kubespray does not use it.
     "e2e-tools": Content(),
+    "mock-autoscaler": Content(None, "mock-autoscaler", "/cluster-proportional-autoscaler"),
 }
 
 
@@ -178,8 +179,10 @@ def _make(name: str, tag: str, base: str, built: Mapping[str, Built], registry: 
         if content.program:
             if content.built:
                 shutil.copy(built[content.built].programs[content.program], folder / "program")
-            else:
+            elif content.program == "pause":
                 _pause(folder / "program", tag)
+            else:
+                shutil.copy(HERE / content.program, folder / "program")
             lines.append(f"COPY program {content.path}")
         if content.entrypoint:
             lines.append(f"ENTRYPOINT {json.dumps(list(content.entrypoint))}")

@@ -37,6 +37,7 @@ FILES_PORT = 8088
 REGISTRY_PORT = 5000
 # The repository and tag of the image for pods that the tests themselves start. Kubespray does not use it.
 TOOLS = ("registry/e2e-tools", "1")
+MOCK_AUTOSCALER = ("registry/mock-autoscaler", "1")
 # A Kubespray setting that makes the mirror also hold the image of the registry add-on, which one test enables.
 ADDON = "registry_enabled: true"
 # Images that kubeadm needs but that Kubespray's `downloads` does not list.
@@ -74,9 +75,9 @@ class Place:
         built = {name: each.version for name, each in self.built.items()}
         return {"kubernetes": self.kubernetes, **built}
 
-    def tools(self, gateway: str) -> str:
-        """Return the full name of the image for test pods, for a cluster that reaches the mirror at `gateway`."""
-        name, tag = TOOLS
+    def tools(self, gateway: str, image: tuple[str, str] = TOOLS) -> str:
+        """Return the full name of an image that only tests use, for a cluster that reaches the mirror at `gateway`."""
+        name, tag = image
         registry = "quay.io" if self.is_public else f"{gateway}:{REGISTRY_PORT}"
         return f"{registry}/{name.split('/', 1)[1]}:{tag}"
 
@@ -144,7 +145,7 @@ def _make(folder, say, environment, settings, common):
     )
     kubernetes = wanted.versions["kube_version"]
     control_plane = [(f"registry/{name}", f"v{kubernetes}") for name in KUBEADM_IMAGES]
-    images = [*wanted.images, *further, *control_plane, TOOLS]
+    images = [*wanted.images, *further, *control_plane, TOOLS, MOCK_AUTOSCALER]
     base, supplied = str(_default("files_repo")), _supplied.read()
     given = [file for file in wanted.files if file.url.removeprefix(f"{base}/") in supplied.files]
     rest = replace(wanted, files=tuple(file for file in wanted.files if file not in given))

@@ -16,6 +16,7 @@ from _cluster import ADOPT, KUBESPRAY, PLAN, SNAPSHOT, well
 from _default import FIRST, SECOND, THIRD
 from _drill import change, refusals, steps
 from _kubernetes import items, kubectl, settles
+from _place import MOCK_AUTOSCALER
 
 GATE = "MaxUnavailableStatefulSet=true"
 REGISTRY = "10.107.70.1:5000"
@@ -92,15 +93,6 @@ def differences(before, after):
     """Return the old and the new value of each entry that differs between two results of `state`."""
     pairs = {key: (before.get(key), after.get(key)) for key in {*before, *after}}
     return {key: (old, new) for key, (old, new) in pairs.items() if old != new}
-
-
-def mock_images(*names):
-    """Return variables that replace the images of these components, which the lab lacks, with the pause image."""
-    return {
-        f"{name}_image_{part}": f"{{{{ pod_infra_image_{part} }}}}"
-        for name in names
-        for part in ("repo", "tag")
-    }
 
 
 def _narrow(cluster, tags, restarts, **variables):
@@ -201,9 +193,10 @@ def leftovers(cluster):
 def leftover_objects(cluster):
     """Disabling an add-on deletes its objects, unless another tool such as Argo CD manages a field of one of them.
 
-    The add-on is the DNS autoscaler, with the pause image in place of its real one.
+    The add-on is the DNS autoscaler, with a mock in place of its real image.
     """
-    mock = {**mock_images("dnsautoscaler"), "k8n_verify_wait_seconds": 20}
+    repository, tag = cluster.place.tools(cluster.gateway, MOCK_AUTOSCALER).rsplit(":", 1)
+    mock = {"dnsautoscaler_image_repo": repository, "dnsautoscaler_image_tag": tag}
     objects = "-n kube-system deployment,serviceaccount,configmap dns-autoscaler --ignore-not-found"
     create = "kubectl -n kube-system create configmap dns-autoscaler --field-manager=cluster-proportional-autoscaler"
     for is_taken_over in (False, True):
@@ -222,7 +215,6 @@ def leftover_objects(cluster):
             == "in effect"
         )
     kubectl(cluster, f"delete {objects}")
-    cluster.set_variables(k8n_verify_wait_seconds=None)
 
 
 def feature_gate_and_addon(cluster):
