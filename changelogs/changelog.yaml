@@ -614,6 +614,9 @@ releases:
         - The last screen quotes the error instead of the start of the output, shows
           a first attempt that failed differently, and reports an error in a task
           of this collection as its own fault.
+        - The registry add-on works with Kubespray v2.32. With ``registry_storage_class``
+          or ``nvidia_driver_install_container``, the run is refused until ``ansible.cfg``
+          has ``allow_broken_conditionals = true``, which those roles need.
         - The reset of a host no longer fails with CRI-O on Debian, and no longer
           descends into the cgroup file system that Calico mounts.
         - The summary of a run does not count localhost as a host, or advise repeating

@@ -67,6 +67,42 @@ ipv6_range_assertions:
     Check that kube_pods_subnet_ipv6 is a network range: >-
       kube_pods_subnet_ipv6 | ansible.utils.ipaddr('net') is truthy
 
+registry_without_volume:
+  fault: The registry add-on fails on a condition that returns a string instead of a boolean.
+  releases: [2.32.0, 2.32.1]
+  signature: &registry_condition
+    file: roles/kubernetes[-_]apps/registry/tasks/main.yml
+    has: "!= none and registry_storage_class\n"
+    core: 2.19.0
+  playbooks: &with_addons [cluster, upgrade_cluster, recover_control_plane]
+  when: registry_enabled | bool
+  skip:
+    Registry | Create PVC manifests: &no_volume not (registry_storage_class and registry_disk_size)
+    Registry | Apply PVC manifests: *no_volume
+
+registry_with_volume:
+  fault: With registry_storage_class, the registry add-on fails on a condition that returns a string.
+  releases: [2.32.0, 2.32.1]
+  signature: *registry_condition
+  playbooks: *with_addons
+  when: >-
+    registry_enabled | bool and registry_storage_class | default('') is truthy
+    and registry_disk_size | default(true) is truthy and not lookup('config', 'ALLOW_BROKEN_CONDITIONALS')
+  refusal: &allow_strings Add the line "allow_broken_conditionals = true" under [defaults] in ansible.cfg.
+
+nvidia_driver_condition:
+  fault: With nvidia_driver_install_container, the NVIDIA add-on fails on a condition that returns a string.
+  releases: [2.32.0, 2.32.1]
+  signature:
+    file: roles/kubernetes[-_]apps/container_engine_accelerator/nvidia_gpu/tasks/main.yml
+    has: "and nvidia_driver_install_container\n"
+    core: 2.19.0
+  playbooks: *with_addons
+  when: >-
+    nvidia_accelerator_enabled | default(false) | bool and nvidia_driver_install_container | default(false) is string
+    and not lookup('config', 'ALLOW_BROKEN_CONDITIONALS')
+  refusal: *allow_strings
+
 calico_ipv6_pool_notation:
   fault: Calico's IPv6 pool is compared with the inventory as text, so the default range differs from itself.
   releases: [2.32.0]

@@ -246,6 +246,54 @@ def test_no_kubeadm_reset_runs_on_a_member_of_a_standalone_etcd(version, release
     assert [path.name for path in tmp_path.glob("reset-*")] == ["reset-c"]
 
 
+REGISTRY = {"registry_enabled": True, "registry_disk_size": "1Gi"}
+NVIDIA = {
+    "nvidia_accelerator_enabled": True,
+    "nvidia_driver_install_container": "driver:1",
+    "nvidia_driver_install_supported": True,
+}
+
+
+@needs_tags
+@pytest.mark.skipif(not CORE.startswith("2.19."), reason="Kubespray v2.32 needs ansible-core 2.19.")
+@pytest.mark.parametrize(
+    ("name", "settings", "count"),
+    [
+        ("registry_without_volume", {**REGISTRY, "registry_storage_class": ""}, 0),
+        ("registry_with_volume", {**REGISTRY, "registry_storage_class": "fast"}, 2),
+        ("nvidia_driver_condition", NVIDIA, 2),
+    ],
+)
+def test_addon_with_a_string_condition(name, settings, count, releases, tmp_path, monkeypatch):
+    """Run the add-on's conditions on mock tasks. With the workaround or the advice, `count` of them run."""
+    (fault,) = (each for each in TABLE if each.id == name)
+    root = releases["2.32.1"]
+    (file,) = root.glob(fault.signature.file)
+    tasks = [
+        {"name": task["name"], "when": task["when"], "debug": {"msg": "it ran"}}
+        for task in yaml.safe_load(file.read_text())[-2:]
+    ]
+    inventory = inventory_of(root, tmp_path, settings)
+    met = faults.met(root, ["cluster"], *inventory)
+    assert met.refusals == ({fault.summary: fault.refusal} if count else {})
+    play = {"hosts": "a", "gather_facts": False, "vars": settings, "tasks": tasks}
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
+
+    def run(skip):
+        site = {"import_playbook": "play.yml", "when": SKIPS, "vars": {"skip": skip}}
+        (tmp_path / "site.yml").write_text(json.dumps([site]))
+        return isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts", "site.yml")
+
+    assert "must have a boolean result" in run({}).stdout
+    if count:
+        line = fault.refusal.split('"')[1]
+        (tmp_path / "ansible.cfg").write_text(f"[defaults]\n{line}\n")
+        monkeypatch.setenv("ANSIBLE_ALLOW_BROKEN_CONDITIONALS", "true")
+        assert faults.met(root, ["cluster"], *inventory).refusals == {}
+    done = run(met.skip)
+    assert (done.returncode, done.stdout.count("it ran")) == (0, count), done.stdout
+
+
 def flattened(tasks):
     for task in tasks:
         yield task
