@@ -29,6 +29,10 @@ from ansible_collections.k8n.cluster.tests.unit.real_kubespray import REPOSITORY
 
 TABLE = faults.table()
 each_fault = pytest.mark.parametrize("fault", TABLE, ids=lambda fault: fault.id)
+# For tests that run tasks of Kubespray v2.32, whose faults come from this ansible-core's templates and conditions.
+needs_core_2_19 = pytest.mark.skipif(
+    not CORE.startswith("2.19."), reason="Kubespray v2.32 needs ansible-core 2.19."
+)
 SKIPS = "not lookup('k8n.cluster.__internal.skipped', skip)"
 METADATA = ("galaxy.yml", "meta/runtime.yml", "playbooks/ansible_version.yml")
 
@@ -160,6 +164,14 @@ def test_plan_is_refused_if_any_step_meets_a_refusal(releases, tmp_path):
     assert not made.steps and "9536a9439" in fault and "k8n.cluster.verify" in way
 
 
+def run_with_skips(folder, play, skip):
+    """Run `play` on the folder's inventory, and skip tasks as a run of Kubespray does."""
+    site = {"import_playbook": "play.yml", "when": SKIPS, "vars": {"skip": skip}}
+    (folder / "play.yml").write_text(json.dumps([play]))
+    (folder / "site.yml").write_text(json.dumps([site]))
+    return isolated_ansible.ansible(folder, "playbook", "-i", "hosts", "site.yml")
+
+
 CERTIFICATES = ["ca.pem"] + [
     f"{kind}-a{end}.pem" for kind in ("admin", "member", "node") for end in ("", "-key")
 ]
@@ -176,9 +188,7 @@ ETCD = {
 
 
 @needs_tags
-@pytest.mark.skipif(
-    not CORE.startswith("2.19."), reason="Kubespray v2.32.0 needs ansible-core 2.19."
-)
+@needs_core_2_19
 @pytest.mark.parametrize(
     ("name", "variables", "files", "expected"),
     [
@@ -199,16 +209,13 @@ def test_workaround_of_a_real_task(name, variables, files, expected, releases, t
     ]
     handler = {"name": "Preinstall | propagate resolvconf to k8s components", "debug": {}}
     play = {"hosts": "a", "gather_facts": False, "vars": variables, "tasks": tasks, "handlers": [handler]}  # fmt: skip
-    (tmp_path / "play.yml").write_text(json.dumps([play]))
     local = f"ansible_connection=local ansible_python_interpreter={sys.executable}"
     (tmp_path / "hosts").write_text(
         f"[etcd]\na {local}\n[kube_control_plane]\na\n[k8s_cluster]\na\n"
     )
 
     def passes(skip):
-        site = {"import_playbook": "play.yml", "when": SKIPS, "vars": {"skip": skip}}
-        (tmp_path / "site.yml").write_text(json.dumps([site]))
-        done = isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts", "site.yml")
+        done = run_with_skips(tmp_path, play, skip)
         print(done.stdout)
         return done.returncode == 0
 
@@ -238,10 +245,7 @@ def test_no_kubeadm_reset_runs_on_a_member_of_a_standalone_etcd(version, release
         "vars": {"etcd_deployment_type": "host"},
         "tasks": resets,
     }
-    (tmp_path / "play.yml").write_text(json.dumps([play]))
-    site = {"import_playbook": "play.yml", "when": SKIPS, "vars": {"skip": met.skip}}
-    (tmp_path / "site.yml").write_text(json.dumps([site]))
-    done = isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts", "site.yml")
+    done = run_with_skips(tmp_path, play, met.skip)
     assert done.returncode == 0, done.stdout
     assert [path.name for path in tmp_path.glob("reset-*")] == ["reset-c"]
 
@@ -255,7 +259,7 @@ NVIDIA = {
 
 
 @needs_tags
-@pytest.mark.skipif(not CORE.startswith("2.19."), reason="Kubespray v2.32 needs ansible-core 2.19.")
+@needs_core_2_19
 @pytest.mark.parametrize(
     ("name", "settings", "count"),
     [
@@ -277,20 +281,13 @@ def test_addon_with_a_string_condition(name, settings, count, releases, tmp_path
     met = faults.met(root, ["cluster"], *inventory)
     assert met.refusals == ({fault.summary: fault.refusal} if count else {})
     play = {"hosts": "a", "gather_facts": False, "vars": settings, "tasks": tasks}
-    (tmp_path / "play.yml").write_text(json.dumps([play]))
-
-    def run(skip):
-        site = {"import_playbook": "play.yml", "when": SKIPS, "vars": {"skip": skip}}
-        (tmp_path / "site.yml").write_text(json.dumps([site]))
-        return isolated_ansible.ansible(tmp_path, "playbook", "-i", "hosts", "site.yml")
-
-    assert "must have a boolean result" in run({}).stdout
+    assert "must have a boolean result" in run_with_skips(tmp_path, play, {}).stdout
     if count:
         line = fault.refusal.split('"')[1]
         (tmp_path / "ansible.cfg").write_text(f"[defaults]\n{line}\n")
         monkeypatch.setenv("ANSIBLE_ALLOW_BROKEN_CONDITIONALS", "true")
         assert faults.met(root, ["cluster"], *inventory).refusals == {}
-    done = run(met.skip)
+    done = run_with_skips(tmp_path, play, met.skip)
     assert (done.returncode, done.stdout.count("it ran")) == (0, count), done.stdout
 
 
