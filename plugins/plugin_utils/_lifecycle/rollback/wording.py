@@ -90,12 +90,16 @@ def difference(host: str, files: Sequence[Mapping[str, Any]], hides_values: bool
     with_entries = [each for each in files if each["entries"]][:_MAX_FILES]
     for file in with_entries:
         lines.append(f"   {file['path']}")
-        for each in file["entries"]:
-            value = HIDDEN if hides_values or each["value"] is None else each["value"]
-            lines.append(f"      {each['sign']} {each['name'] or 'a line without a key'}: {value}")
+        # The items of a list share a name, so they look alike without their values.
+        lines.extend(dict.fromkeys(_entry(each, hides_values) for each in file["entries"]))
     if others := [each["path"] for each in files if each not in with_entries]:
         lines.append(f"   Content not shown: {some(others, 5)}")
     return "\n".join(lines)
+
+
+def _entry(entry: Mapping[str, Any], hides_value: bool) -> str:
+    value = HIDDEN if hides_value or entry["value"] is None else entry["value"]
+    return f"      {entry['sign']} {entry['name'] or 'a line without a key'}: {value}"
 
 
 def restored(hosts: Mapping[str, Any], objects: Mapping[str, Any]) -> list[str]:

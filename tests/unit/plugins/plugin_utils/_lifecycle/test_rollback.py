@@ -23,6 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.rollback im
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.rollback import Rollback
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import Settings
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import journal
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.secrets import HIDDEN
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -173,6 +174,13 @@ def test_encryption_is_never_rolled_back_but_recorded_as_attempted(tmp_path):
     assert cluster.changed == {*HOSTS}
     assert rollback.read(tmp_path) == rollback.Record(["kube_encrypt_secret_data"])
     assert next(wording.promise(step)).startswith("No rollback: Secrets")
+
+
+@pytest.mark.parametrize(("hides_values", "shown"), [(False, ["a", "b"]), (True, [HIDDEN])])
+def test_difference_repeats_no_line_for_hidden_items_of_a_list(hides_values, shown):
+    entries = [{"sign": "+", "name": "args", "value": value} for value in "ab"]
+    text = wording.difference("w1", [{"path": "/etc/x", "entries": entries}], hides_values)
+    assert text.splitlines()[3:] == [f"      + args: {value}" for value in shown]
 
 
 @pytest.mark.parametrize("change", [{"name": "../x"}, {"name": "a", "touched": [1]}, {"other": 1}])
