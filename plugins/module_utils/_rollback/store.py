@@ -33,9 +33,10 @@ _MAX_BYTES = 2**24
 # The suffix of a pattern for a whole directory.
 TREE = "/**"
 # Neither saved nor reported: the backups of Ansible, kubeadm and Kubespray, the tokens that a network plugin renews,
-# and what the system maintains by itself.
+# what the system maintains by itself, and the record of the last snapshot, which a resumed change renews.
 _IGNORED = re.compile(
     r"~$|\.old$|/kubernetes/tmp/|/cni/net\.d/.*kubeconfig$|^/etc/(ld\.so\.cache|adjtime|\.\w+(\.lock)?)$"
+    r"|/k8n-last-snapshot\.json$"
 )
 # A network plugin overwrites its binary here in place, which would change a hard link too.
 _OVERWRITTEN = "/opt/cni/"

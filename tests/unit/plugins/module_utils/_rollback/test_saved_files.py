@@ -10,6 +10,7 @@ import os
 import stat
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import last_snapshot
 from ansible_collections.k8n.cluster.plugins.module_utils._rollback import difference, sysctls
 from ansible_collections.k8n.cluster.plugins.module_utils._rollback.store import KEPT, TREE, Store
 
@@ -127,6 +128,14 @@ def test_whole_directory_is_restored_with_hidden_files_and_without_following_lin
     assert store.changed() == [f"{etc}/ssl/.key", f"{etc}/ssl/new.crt"]
     store.restore(store.changed())
     assert {path.name: path.read_text() for path in (etc / "pki").iterdir()} == {".key": "old"}
+
+
+def test_record_of_a_newer_snapshot_is_neither_restored_nor_reported(etc):
+    last_snapshot.write(etc, 1, "old")
+    store = Store("1", etc.parent / "copies")
+    store.save([f"{etc}{TREE}"], [f"{etc}{TREE}"])
+    assert last_snapshot.write(etc, 2, "new")
+    assert store.changed() == store.changed_without_copy() == []
 
 
 def test_watched_and_large_files_are_reported_but_never_restored(etc):
