@@ -685,6 +685,8 @@ releases:
           or branch, and a retry no longer switches from iptables to nftables.
         - verify - ``sysctl_not_loaded`` ignores ``net.netfilter.nf_conntrack_max``,
           which kube-proxy overwrites.
+        - verify - no longer reports drift on a host that ``apply`` or ``restore``
+          has installed again, if it differs from the lost one.
         - verify - waits for an etcd member that is only starting.
       major_changes:
         - New clusters get Kubespray's branch ``release-2.32`` at commit ``dbaabc563``,

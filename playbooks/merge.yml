@@ -73,6 +73,7 @@
     k8n_verify_after_deploy: false
     k8n_verify_after_step: false
     k8n_adopt: false
+    _k8n_reinstalled: []
     _k8n_take_all: "{{ k8n_adopt | bool and not k8n_verify_after_step | bool }}"
     _k8n_cluster: >-
       {{ query('ansible.builtin.inventory_hostnames', 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr') }}

@@ -42,6 +42,8 @@
     k8n_verify_after_deploy: false
     k8n_verify_after_step: false
     k8n_adopt: false
+    # The hosts that a recovery has just installed again.
+    _k8n_reinstalled: []
     # Whether to record the entire current state as deployed, as adopt does. Some steps of apply also run adopt, but
     # must not record everything: manual changes, and settings that a later step applies, must still show up as
     # differences afterwards.

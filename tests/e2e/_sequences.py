@@ -17,6 +17,7 @@ from typing import NamedTuple
 from _cluster import APPLY, DEPLOY, ETCDCTL, KILLED, SNAPSHOT, UP, VERIFY, Watch, kill, well
 from _default import ADDRESSES, FIRST, SECOND, SPARE, THIRD
 from _drill import follow_advice, resume_command, steps
+from _invariants import verify
 from _kubernetes import KUBECTL, has_restarted, items, kubectl, ready, settles
 from stages import maintenance, recovery, upgrades, workers
 
@@ -173,6 +174,7 @@ class Turn(NamedTuple):
             else:
                 cluster.reinstall(self.host)
             follow_advice(cluster)
+            assert "host_changed" not in verify(cluster, "-e", "k8n_verify_workload=false")[1]
         else:
             assert cluster.run(*command, watch=Watch(points[self.point], kill)).code in KILLED
             if self.fault != "killed run":

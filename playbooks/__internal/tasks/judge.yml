@@ -78,6 +78,7 @@
     probes: "{{ _k8n_probes }}"
     checked: __k8n_cluster
     installed: "{{ k8n_verify_after_deploy | bool }}"
+    reinstalled: "{{ _k8n_reinstalled }}"
     adopt: "{{ _k8n_take_all | bool }}"
   # In adopt, run in check mode, so that manual changes are not recorded yet. A later task records them if no check has
   # a blocking problem.

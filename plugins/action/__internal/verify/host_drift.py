@@ -26,6 +26,7 @@ class ActionModule(ControllerAction):
         "probes": {"type": "raw", "required": True},
         "installed": {"type": "bool", "default": False},
         "adopt": {"type": "bool", "default": False},
+        "reinstalled": {"type": "list", "elements": "str", "default": []},
         "checked": {"type": "raw", "default": {}},
     }
     results = ("checked",)
@@ -46,8 +47,10 @@ class ActionModule(ControllerAction):
             # deployed_check task reports the unreadable state file as a blocking error.
             return _result({host: [Unknown(drift.HOST_CHECKS[0].id, exc.message)] for host in now})
         before = drift.finished(recorded or {}, record)
-        # After a Kubespray run or an adopt, the current settings become the new baseline.
-        known = {**before, **now} if new else {**now, **before}
+        # After a Kubespray run, an adopt or a host's reinstallation, the current settings become the new baseline.
+        renewed = {host: now[host] for host in now if new or host in arguments["reinstalled"]}
+        baseline = {**before, **renewed}
+        known = {**now, **baseline}
         changed = False
         # Write state only in a cluster directory, or when adopting a cluster.
         if folder and (arguments["adopt"] or (folder / drift.FILE).parent.is_dir()):
@@ -55,13 +58,12 @@ class ActionModule(ControllerAction):
             text = drift.STATE.dumps({"hosts": {**kept, **_objects(recorded or {}, arguments)}})
             stored = drift.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
             changed = stored != text
-        compared = now if new else before
         is_applying = False
         # Ignore a damaged .k8n/operation.json here, because k8n.cluster.plan reports it.
         with suppress(StateError):
             is_applying = bool(folder and operation.read(folder).started)
         found = {
-            host: list(drift.judge(compared.get(host), now[host], is_applying)) for host in now
+            host: list(drift.judge(baseline.get(host), now[host], is_applying)) for host in now
         }
         return {"changed": changed, **_result(found)}
 

@@ -120,6 +120,11 @@ class Reinstallation(NamedTuple):
         """The control plane hosts that still have the keys."""
         return [host for host in self.control_plane if host not in self.hosts]
 
+    @property
+    def new_baseline(self) -> list[str]:
+        """The arguments of verify that make it record these hosts anew: they may differ from the lost ones."""
+        return extra_vars(_k8n_reinstalled=self.hosts)
+
     def effects(self) -> Iterator[str]:
         yield Caution(
             f"Kubespray installs {some(self.hosts)}. Node objects are kept; local volumes are not restored."

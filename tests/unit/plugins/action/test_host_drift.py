@@ -18,13 +18,14 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import depl
 DEPLOY = "ansible-playbook k8n.cluster.deploy -b -e k8n_unprotected=true"
 
 
-def check_drift(folder: Path, pods: int, check: bool = False, **more: bool) -> dict[str, Any]:
+def check_drift(folder: Path, pods: int, check: bool = False, **more: Any) -> dict[str, Any]:
     """Run host_drift, and return its result for n1, the only host with probe results."""
     setting = {"place": "/k/kubelet-config.yaml", "name": "maxPods", "value": str(pods)}
     given = {
         "probes": {"n1": {"settings": [setting]}, "n2": {}},
         "installed": False,
         "adopt": False,
+        "reinstalled": [],
     }
     variables = {
         "groups": {"all": ["n1", "n2"], "kube_node": ["n1", "n2"]},
@@ -62,6 +63,15 @@ def test_manual_change_on_a_host_is_reported_as_drift_until_adopt_accepts_it(
     (unknown,) = check_drift(tmp_path, 250)["unknown"]
     assert unknown["reason"].startswith(f"{path} cannot be read: ")
     assert path.read_text() == "<<<<<<< HEAD"
+
+
+def test_only_a_reinstalled_host_gets_a_new_baseline(tmp_path):
+    (tmp_path / ".k8n").mkdir()
+    check_drift(tmp_path, 110, installed=True)
+    assert check_drift(tmp_path, 250, reinstalled=["n2"])["problems"]
+    assert check_drift(tmp_path, 250, reinstalled=["n1"])["passed"] == ["host_changed"]
+    assert check_drift(tmp_path, 250)["passed"] == ["host_changed"]
+    assert check_drift(tmp_path, 110)["problems"]
 
 
 def test_partly_deployed_host_is_not_checked_for_drift(tmp_path: Path) -> None:

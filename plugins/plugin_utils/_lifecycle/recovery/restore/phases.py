@@ -105,17 +105,16 @@ def in_place(request: Request) -> list[Phase]:
 
 
 def _verify(
-    request: Request, installed: Sequence[str], *before: Command, fetch: bool = False
+    request: Request, installed: Sequence[str], *before: Command, options: Sequence[str] = ()
 ) -> Phase:
     # With AFTER_STEP, verify records every inventory host as deployed. Omit it if some host is neither recorded nor
     # just installed, because an unfinished apply may have left that host partly installed.
     recorded = [each.name for each in request.record.hosts] if request.record else request.probes
     as_step = AFTER_STEP if installed and {*request.probes} <= {*recorded, *installed} else []
-    kubeconfig = _FETCH if fetch else []
     # Let verify wait six minutes, because pods that crashed during the outage restart after a back-off of up to five.
     patience = extra_vars(_k8n_settle_seconds=360)
     return _phase(
-        "verify", "Verify the cluster", [*before, [VERIFY, *as_step, *patience, *kubeconfig]]
+        "verify", "Verify the cluster", [*before, [VERIFY, *as_step, *patience, *options]]
     )
 
 
@@ -169,7 +168,9 @@ def _keep_data(request: Request) -> list[Phase]:
         _phase("hosts", f"Install {some(work.hosts)}", install),
         _phase("finish", "Finish the recovery", [on_hosts(finish=work.hosts)])
         if work.pins
-        else _verify(request, work.hosts, on_hosts(finish=work.hosts), fetch=True),
+        else _verify(
+            request, work.hosts, on_hosts(finish=work.hosts), options=[*_FETCH, *work.new_baseline]
+        ),
     ]
 
 
@@ -198,7 +199,7 @@ def _new_etcd(request: Request) -> list[Phase]:
             if nodes.hosts
             else []
         ),
-        _verify(request, [*hosts, *members], on_hosts(finish=hosts)),
+        _verify(request, [*hosts, *members], on_hosts(finish=hosts), options=work.new_baseline),
     ]
 
 

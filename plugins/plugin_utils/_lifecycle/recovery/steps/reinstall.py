@@ -76,7 +76,7 @@ class Reinstall(Step):
         yield from (*work.prepare(), *work.keys_and_members(), *work.install())
         yield from (
             on_hosts(finish=self.hosts),
-            *step_runs.check(self, context, VERIFY, *AFTER_STEP),
+            *step_runs.check(self, context, VERIFY, *AFTER_STEP, *work.new_baseline),
         )
 
     def advice(self) -> str:
