@@ -116,7 +116,8 @@ def _write_settings(
     inventory = yaml.safe_load(table.inventory(faults))["all"]
     hosts = inventory["hosts"]
     for host, cures in todo.items():
-        hosts[host].update({key: value for cure in cures for key, value in cure.variables.items()})
+        for cure in cures:
+            hosts[host].update(table.host_variables(cure.variables))
 
     def renamed(members: Mapping[str, Any]) -> dict[str, Any]:
         names = {host: _name(host, todo.get(host, ())) for host in members}

@@ -97,7 +97,7 @@ faults:
             ansible-playbook k8n.cluster.prepare -e prepare_sshd_max_sessions=8
         cure: {take: (prepare_sshd_max_sessions=\d+), prepare: \1}
   - fault: login_sleeps
-    variables: &quick_login {k8n_thresholds: {name_server_ms: 2000, sudo_seconds: 8, ssh_connect_seconds: 8}}
+    variables: &quick_login {k8n_thresholds: {ssh_connect_seconds: 8}}
     finds:
       - id: ssh_slow_connect
         severity: warn
@@ -607,7 +607,7 @@ faults:
         fix: >-
           Configure faster name servers in the host's network configuration or /etc/systemd/resolved.conf, or
           raise name_server_ms in k8n_thresholds.
-        cure: {variables: {k8n_thresholds: {name_server_ms: 2000}}}
+        cure: {variables: {k8n_thresholds: {name_server_ms: 10000}}}
       - id: dns_forwarding_broken
         severity: block
         message: /etc/resolv.conf gives CoreDNS the loopback address 127.0.0.9 as its upstream server. ...
@@ -784,7 +784,7 @@ faults:
   - fault: etcd_disk_slow
     text: The disk under etcd's data takes longer than is wanted, which on this host is 0.001 ms.
     groups: [etcd]
-    variables: {k8n_thresholds: {etcd_fsync_p99_ms: 0.001, name_server_ms: 2000}}
+    variables: {k8n_thresholds: {etcd_fsync_p99_ms: 0.001}}
     finds:
       - id: etcd_disk_slow
         severity: block

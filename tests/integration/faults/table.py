@@ -253,13 +253,22 @@ def lab(faults: Sequence[Fault], name: str) -> str:
     return yaml.safe_dump({"name": name, "name_server": MIRROR, "hosts": hosts})
 
 
+def host_variables(variables: Mapping[str, Any]) -> dict[str, Any]:
+    """Return `variables` with the lab's other thresholds, because a host's k8n_thresholds replaces its groups'."""
+    relaxed = yaml.safe_load(THRESHOLDS)
+    return {
+        name: {**relaxed[name], **value} if name in relaxed else value
+        for name, value in variables.items()
+    }
+
+
 def inventory(faults: Sequence[Fault]) -> str:
     """Return a static inventory with Kubespray's groups."""
     hosts: dict[str, dict[str, Any]] = {}
     groups: dict[str, dict[str, None]] = {"kube_control_plane": {}, "etcd": {}, "kube_node": {}}
     for fault in faults:
         for host, address in fault.hosts.items():
-            hosts[host] = {"ansible_host": address, **fault.variables}
+            hosts[host] = {"ansible_host": address, **host_variables(fault.variables)}
             for group in fault.groups:
                 groups[group][host] = None
     for number, name in enumerate(HEALTHY):
