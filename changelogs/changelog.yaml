@@ -609,6 +609,9 @@ releases:
           join no longer runs on a member of a standalone etcd, whose data it deleted.
           If the join cannot be retried, preflight prints a reset that keeps etcd.
         - Paths in a host's home directory are no longer masked as secrets.
+        - Pods with ``dnsPolicy`` Default resolve names on Debian nodes that use the
+          stub of systemd-resolved. If all nodes do, a first installation sets ``kube_resolv_conf``.
+          For other clusters, preflight prints the setting.
         - The evidence has the newest lines of the journal before systemd 254 too,
           and ranks errors from before the run last.
         - The last screen quotes the error instead of the start of the output, shows

@@ -15,12 +15,14 @@
   vars:
     _k8n_choices_retry: false
   tasks:
-    - name: Read the DNS servers and the versions of the kernel and nft
+    - name: Read the DNS servers, the distribution and the versions of the kernel and nft
       ansible.builtin.raw: >-
         uname -sr; env PATH=/usr/sbin:/sbin:/usr/bin:/bin nft --version;
         test -e /etc/systemd/system/kubelet.service && echo k8n-has-kubelet;
+        grep -s ^ID= /etc/os-release;
         grep -s ^nameserver /etc/resolv.conf;
-        grep -qs '^nameserver.*127.0.0.53' /etc/resolv.conf && grep -s ^nameserver /run/systemd/resolve/resolv.conf;
+        grep -qs '^nameserver.*127.0.0.53' /etc/resolv.conf && grep -s ^nameserver /run/systemd/resolve/resolv.conf
+        && echo k8n-has-resolved-stub;
         true
       vars:
         ansible_become: false
@@ -45,6 +47,7 @@
         name: "{{ item }}"
         groups: "{{ omit if __k8n_chosen.decided else '_k8n_undecided' }}"
         upstream_dns_servers: "{{ __k8n_chosen.variables.upstream_dns_servers | default(omit) }}"
+        kube_resolv_conf: "{{ __k8n_chosen.variables.kube_resolv_conf | default(omit) }}"
         kube_proxy_mode: "{{ __k8n_chosen.variables.kube_proxy_mode | default(omit) }}"
         kube_encrypt_secret_data: "{{ __k8n_chosen.variables.kube_encrypt_secret_data | default(omit) }}"
       loop: "{{ ansible_play_hosts_all if __k8n_chosen.variables or not __k8n_chosen.decided else [] }}"

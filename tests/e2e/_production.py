@@ -4,7 +4,8 @@
 
 """The cluster of docs/production.md: three dedicated control plane hosts, two workers and a spare host.
 
-Ansible runs on the test machine. Without kube-vip's image in the supplied bundle, HAProxy serves the API address.
+The hosts use systemd-resolved. Ansible runs on the test machine. Without kube-vip's image in the supplied bundle,
+HAProxy serves the API address.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 
 import _place
+import _resolved
 import _supplied
 from _cluster import ROOT
 from _stacked import StackedCluster
@@ -63,6 +65,7 @@ class ProductionCluster(StackedCluster):
         # The sample application's volume is on the second host, which must be a worker.
         order = [ADDRESSES[0], *ADDRESSES[3:], *ADDRESSES[1:3]]
         super().__init__(place, say, "e2e-production", order)
+        self.write_spec(name_server=_place.name_server(self.gateway))
         self.directory = self.state / "repository/prod"
         self.age_key, self.offsite = self.state / "backup.key", self.state / "offsite"
 
@@ -72,4 +75,6 @@ class ProductionCluster(StackedCluster):
 
     def create(self):
         super().create()
+        for host in NAMES:
+            _resolved.enable(self, host)
         self.hosts = dict(zip(NAMES[:5], ADDRESSES))

@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
@@ -53,6 +54,19 @@ _ENCRYPTION = Choice(
     "kube_encrypt_secret_data: true\n",
     "Secrets will be encrypted in etcd",
 )
+_RESOLVED = "/run/systemd/resolve/resolv.conf"
+_RESOLV_CONF = Choice(
+    "kube_resolv_conf",
+    _RESOLVED,
+    Path("group_vars/all/00-resolv-conf.yml"),
+    "---\n"
+    "# The nodes' /etc/resolv.conf lists the stub of systemd-resolved, which pods cannot reach. For a node without\n"
+    "# systemd-resolved, set /etc/resolv.conf in its host_vars.\n"
+    f"kube_resolv_conf: {_RESOLVED}\n",
+    "Pods with dnsPolicy Default will use the DNS servers of systemd-resolved",
+)
+# The distributions on which Kubespray sets that value itself.
+_SET_BY_KUBESPRAY = re.compile(r'^ID="?(ubuntu|fedora)"?\s*$', re.MULTILINE)
 
 
 def make(hosts: Sequence[Blank], kubernetes: str) -> tuple[list[Choice], str]:
@@ -64,7 +78,7 @@ def make(hosts: Sequence[Blank], kubernetes: str) -> tuple[list[Choice], str]:
         return [], ""
     others = [*_proxy_mode(hosts, kubernetes), *_encryption(hosts)]
     if any(_configures_dns(host.get) for host in hosts):
-        return others, ""
+        return [*others, *_resolv_conf(hosts)], ""
     own = [str(hosts[0].get(name) or "") for name in ("nodelocaldns_ip", "kube_service_addresses")]
     if not (servers := upstream_dns.shared([host.output for host in hosts], own)):
         return others, (
@@ -73,7 +87,19 @@ def make(hosts: Sequence[Blank], kubernetes: str) -> tuple[list[Choice], str]:
         )
     sentence = f"The cluster's DNS will forward to {', '.join(servers)}"
     dns = Choice(_SERVERS, servers, upstream_dns.FILE, upstream_dns.text(servers), sentence)
-    return [dns, *others], ""
+    # A retry leaves the DNS servers to a user who has set kube_resolv_conf, so that file is written after theirs.
+    return [dns, *others, *_resolv_conf(hosts)], ""
+
+
+def _resolv_conf(hosts: Sequence[Blank]) -> list[Choice]:
+    nodes = [host.output for host in hosts if host.is_node]
+    if (
+        any(host.get(_RESOLV_CONF.name) is not None for host in hosts)
+        or not all("k8n-has-resolved-stub" in each for each in nodes)
+        or all(map(_SET_BY_KUBESPRAY.search, nodes))
+    ):
+        return []
+    return [_RESOLV_CONF]
 
 
 def _encryption(hosts: Sequence[Blank]) -> list[Choice]:

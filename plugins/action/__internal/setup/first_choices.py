@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Choose and record the DNS servers, the kube-proxy mode and the encryption of a new cluster."""
+"""Choose and record the DNS settings, the kube-proxy mode and the encryption of a new cluster."""
 
 from __future__ import annotations
 

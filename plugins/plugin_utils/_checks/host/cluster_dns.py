@@ -121,7 +121,7 @@ def _missing(path: str, by_os: bool) -> Finding:
         f"pass kube_resolv_conf={_ETC} as an extra variable in every run. On this operating system, Kubespray "
         "overrides the inventory's value"
         if by_os
-        else f"set kube_resolv_conf: {_ETC}"
+        else f"set kube_resolv_conf: {_ETC} for this host"
     )
     start = on_host(["systemctl", "enable", "--now", "systemd-resolved"])
     return block(_MISSING, message, f"Start systemd-resolved, or {other}.", [start])

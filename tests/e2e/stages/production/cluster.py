@@ -17,6 +17,7 @@ from _cluster import APPLY, ETCDCTL, LAB, SNAPSHOT, well
 from _drill import steps
 from _fixes import printed
 from _kubernetes import items, kubectl, ready, settles
+from _place import name_server
 from _production import ADDRESSES, FIRST, OTHER_WORKER, SECOND, SPARE, THIRD, WORKER, documented
 from _release import DEFAULT, REPOSITORY
 
@@ -130,6 +131,12 @@ def assert_production(cluster):
         "curl -sk https://localhost:6443/api/v1/namespaces/kube-public/configmaps/cluster-info"
     )
     assert json.loads(cluster.said(SECOND, anonymous))["code"] == 403
+    # CoreDNS has dnsPolicy Default, and no shell.
+    pod = items(cluster, "pods -n kube-system -l k8s-app=kube-dns")[0]
+    servers = cluster.said(
+        pod["spec"]["nodeName"], "sudo cat /proc/$(pgrep -xo coredns)/root/etc/resolv.conf"
+    )
+    assert f"nameserver {name_server(cluster.gateway)}" in servers and "127.0.0.53" not in servers
 
 
 def holder_loses_its_link(cluster):

@@ -14,6 +14,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import ch
 BLANK = "Linux 6.12.48\nnftables v1.1.3\nnameserver 192.0.2.53\n"
 
 
+STUB = f"nameserver 127.0.0.53\n{BLANK}k8n-has-resolved-stub\n"
+DEBIAN, UBUNTU = f"ID=debian\r\n{STUB}", f"ID=ubuntu\r\n{STUB}"
+
+
 def make(*outputs, **variables):
     chosen, obstacle = attempt(*outputs, **variables)
     assert not obstacle
@@ -39,8 +43,31 @@ def test_files_hold_the_values_that_this_run_uses():
 
 
 def test_retry_changes_no_choice():
-    first = {each.name: each.value for each in make()}
-    assert make(**first, calico_nftable_mode="Enabled") == []
+    first = {each.name: each.value for each in make(DEBIAN)}
+    assert make(DEBIAN, **first, calico_nftable_mode="Enabled") == []
+
+
+@pytest.mark.parametrize(
+    ("outputs", "variables", "is_chosen"),
+    [
+        ([DEBIAN, DEBIAN], {}, True),
+        ([DEBIAN, UBUNTU], {}, True),
+        ([DEBIAN], {"upstream_dns_servers": ["192.0.2.1"]}, True),
+        ([DEBIAN], {"kube_resolv_conf": "/etc/other.conf"}, False),
+        ([DEBIAN, BLANK], {}, False),
+        ([UBUNTU, UBUNTU], {}, False),
+    ],
+)
+def test_pods_get_the_servers_behind_the_stub_of_systemd_resolved(outputs, variables, is_chosen):
+    texts = [yaml.safe_load(each.text) for each in make(*outputs, **variables)]
+    assert ({"kube_resolv_conf": "/run/systemd/resolve/resolv.conf"} in texts) == is_chosen
+
+
+def test_hosts_with_the_stub_and_no_common_dns_server_are_refused_again():
+    outputs = DEBIAN, DEBIAN.replace("192.0.2.53", "192.0.2.54")
+    chosen, obstacle = attempt(*outputs)
+    assert obstacle
+    assert attempt(*outputs, **{each.name: each.value for each in chosen}) == ([], obstacle)
 
 
 def test_nothing_is_chosen_for_an_existing_cluster():
