@@ -9,6 +9,7 @@ The package is not in the shared lab image, because there it would change the re
 
 from __future__ import annotations
 
+import shlex
 import subprocess
 import tempfile
 from pathlib import Path
@@ -42,4 +43,4 @@ def enable(cluster, host):
             subprocess.run([*extract, "trixie", root, *sources], check=True)
             archive.write_bytes(subprocess.check_output(["tar", "-c", "-C", root, *FILES]))
     _lab.podman("cp", archive, f"k8n-{cluster.name}-{host}:/root/resolved.tar")
-    cluster.said(host, ENABLE)
+    cluster.said(host, f"sudo sh -c {shlex.quote(ENABLE)}")
