@@ -608,6 +608,7 @@ releases:
         - Kubespray's ``kubeadm reset`` after a failed or interrupted control plane
           join no longer runs on a member of a standalone etcd, whose data it deleted.
           If the join cannot be retried, preflight prints a reset that keeps etcd.
+        - One slow response of etcd no longer fails the ``verify`` after a change.
         - Paths in a host's home directory are no longer masked as secrets.
         - Pods with ``dnsPolicy`` Default resolve names on Debian nodes that use the
           stub of systemd-resolved. If all nodes do, a first installation sets ``kube_resolv_conf``.

@@ -48,6 +48,8 @@ T = TypeVar("T")
 _DNS_SECONDS = 2.0
 _PAUSE_SECONDS = 3.0
 _ETCD_START_SECONDS = 45
+# Shorter than the wait for pods, because a member may be down throughout an operation that verifies many times.
+_ETCD_RETRY_SECONDS = 30
 # The keys of the result. "clock" is the host's own time at the start of the probe.
 PARTS = (
     "etcd",
@@ -123,7 +125,7 @@ def collect(wanted: Wanted) -> dict[str, Any]:
             certificates=f"{wanted.kube_cert_dir}/etcd",
             manifest=f"{wanted.kube_config_dir}/manifests/etcd.yaml",
         )
-        parts["etcd"] = lambda: _etcd(places, wanted.timeout)
+        parts["etcd"] = lambda: _etcd(places, wanted.timeout, wait)
     if wanted.control_plane:
         there = kubernetes.Places.of(vars(wanted))
         parts["kubernetes"] = lambda: settle(
@@ -185,8 +187,11 @@ def settle(ask: Callable[[], T], is_settled: Callable[[T], bool], seconds: float
         time.sleep(_PAUSE_SECONDS)
 
 
-def _etcd(places: etcd.Places, timeout: float) -> dict[str, Any]:
-    """Query this host's member, and give one that is only starting the time to join its peers."""
+def _etcd(places: etcd.Places, timeout: float, wait: float) -> dict[str, Any]:
+    """Query this host's member, and give one that is only starting the time to join its peers.
+
+    With `wait`, repeat a failed query too, so that one slow response does not fail a change.
+    """
     proc = Path("/proc")
     ages = (processes.seconds(pid, proc) for pid, _line in processes.commands("etcd", proc))
     left = _ETCD_START_SECONDS - min(
@@ -202,8 +207,13 @@ def _etcd(places: etcd.Places, timeout: float) -> dict[str, Any]:
         is_starting = found["configured"] and found["service"] in ("activating", "active", None)
         return not is_starting or (found["status"] or {}).get("leader", "0") != "0"
 
-    found = settle(query, has_started, left)
-    return {**found, "has_just_started": True} if answers[1:] and has_started(found) else found
+    def is_settled(found: dict[str, Any]) -> bool:
+        has_failed = found["errors"] or any(each["error"] for each in found["health"] or ())
+        return has_started(found) and not (wait and has_failed)
+
+    found = settle(query, is_settled, max(left, min(wait, _ETCD_RETRY_SECONDS)))
+    has_just_started = left > 0 and not has_started(answers[0]) and has_started(found)
+    return {**found, "has_just_started": True} if has_just_started else found
 
 
 def _is_settled(found: dict[str, Any]) -> bool:

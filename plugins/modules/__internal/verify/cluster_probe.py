@@ -73,7 +73,8 @@ options:
   wait:
     description:
       - Maximum number of seconds to wait for nodes to become Ready, system pods to run, the kubelet to reach the API
-        server, and webhooks and cluster DNS to respond.
+        server, and webhooks and cluster DNS to respond. A failed query of etcd is repeated for at most 30 of these
+        seconds.
       - The default, V(0), returns the current state without waiting.
     type: float
     default: 0.0

@@ -36,16 +36,42 @@ def test_only_an_error_of_every_recent_minute_lasts(monkeypatch, tmp_path, ages,
     assert system_pods.lasting_errors() == [{"pod": "controllers", "line": "denied"}] * is_lasting
 
 
+HEALTHY = {
+    "configured": True,
+    "service": "active",
+    "status": {"leader": "a"},
+    "health": [{"error": None}],
+    "errors": {},
+}
+
+
+def mock_etcd(monkeypatch, age, *answers):
+    queue = iter(answers)
+    monkeypatch.setattr(probe.etcd, "collect", lambda *_given: next(queue, answers[-1]))
+    monkeypatch.setattr(probe.processes, "commands", lambda *_given: [(1, "etcd")])
+    monkeypatch.setattr(probe.processes, "seconds", lambda *_given: age)
+    monkeypatch.setattr(probe, "_PAUSE_SECONDS", 0.01)
+
+
 @pytest.mark.parametrize(
     ("age", "service", "waits"),
     [(5, "activating", True), (900, "active", False), (5, "failed", False)],
 )
 def test_probe_waits_only_for_a_member_that_is_starting(monkeypatch, age, service, waits):
-    down = {"configured": True, "service": service, "status": None}
-    answers = iter([down, {**down, "status": {"leader": "a"}}])
-    monkeypatch.setattr(probe.etcd, "collect", lambda *_given: next(answers))
-    monkeypatch.setattr(probe.processes, "commands", lambda *_given: [(1, "etcd")])
-    monkeypatch.setattr(probe.processes, "seconds", lambda *_given: age)
-    monkeypatch.setattr(probe, "_PAUSE_SECONDS", 0.01)
-    found = probe._etcd(None, 1)
+    mock_etcd(monkeypatch, age, {**HEALTHY, "service": service, "status": None}, HEALTHY)
+    found = probe._etcd(None, 1, 0)
     assert (bool(found["status"]), "has_just_started" in found) == (waits, waits)
+
+
+@pytest.mark.parametrize(
+    "failed",
+    [
+        {**HEALTHY, "health": [{"error": "context deadline exceeded"}]},
+        {**HEALTHY, "status": None, "health": None, "errors": {"status": "timed out"}},
+    ],
+)
+def test_after_a_change_only_a_lasting_error_of_etcd_counts(monkeypatch, failed):
+    mock_etcd(monkeypatch, 900, failed, HEALTHY)
+    assert probe._etcd(None, 1, 120) == HEALTHY
+    mock_etcd(monkeypatch, 900, failed)
+    assert probe._etcd(None, 1, 0.1) == failed
