@@ -208,6 +208,8 @@ def _etcd(places: etcd.Places, timeout: float, wait: float) -> dict[str, Any]:
         return not is_starting or (found["status"] or {}).get("leader", "0") != "0"
 
     def is_settled(found: dict[str, Any]) -> bool:
+        if not found["configured"]:
+            return True
         has_failed = found["errors"] or any(each["error"] for each in found["health"] or ())
         return has_started(found) and not (wait and has_failed)
 
